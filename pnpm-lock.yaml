@@ -850,15 +850,6 @@ importers:
       '@biomejs/biome':
         specifier: 2.6.13
         version: 2.6.13
-      '@mendlog/client':
-        specifier: workspace:*
-        version: link:../packages/client
-      '@mendlog/node':
-        specifier: workspace:*
-        version: link:../packages/node
-      '@mendlog/testing':
-        specifier: workspace:*
-        version: link:../packages/testing
       dependency-cruiser:
         specifier: 18.9.1
         version: 18.9.1

@@ -48,9 +48,9 @@ const entry = {
   load: {
     filter: { id: /released\.mjs$/ },
     handler: () => `
-      export { createClient } from './client/dist/index.js';
-      export { createGateway, createNode } from './node/dist/index.js';
-      export { LmdbStore } from './storage/dist/index.js';`,
+      export { createClient } from './client/src/index.ts';
+      export { createGateway, createNode } from './node/src/index.ts';
+      export { LmdbStore } from './storage/src/index.ts';`,
   },
 };
 

@@ -1,4 +1,4 @@
-// Packs `mendlog` and the @mendlog/* packages and installs the tarballs with npm into an empty project
+// Packs `mendlog` and installs the tarball with npm into an empty project
 // outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there.
 //
 //   node scripts/check-packed.mjs [--git | --examples]
@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { manifestOf, NOTICES_FILE, packPackage, publicParts } from './tarballs.mjs';
+import { manifestOf, NOTICES_FILE } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const tool = (name) => path.join(root, 'node_modules', name);
@@ -60,6 +60,7 @@ function compile(project, config, files) {
     noUncheckedIndexedAccess: true,
     skipLibCheck: false,
     outDir: '.',
+    rewriteRelativeImportExtensions: true,
     ...config,
   };
   fs.writeFileSync(path.join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }));
@@ -99,7 +100,7 @@ function checkExamples(project, mendlog) {
     export const scan = () => api.records.scan.query({ partitionId: 'orders' });`,
   );
   compile(project, { module: 'NodeNext', declaration: true, skipLibCheck: true }, ['exported.ts']);
-  for (const program of programs) node(program, [program.replace(/ts$/, 'js')], options);
+  for (const program of programs) node(program, [program], options);
   node(
     'the audit service',
     [tool('vitest/vitest.mjs'), 'run', 'tests/embedding/audit-service.slow.test.ts'],
@@ -110,31 +111,29 @@ function checkExamples(project, mendlog) {
   );
 }
 
-function checkPackages(folder, whole) {
+function checkPackage(folder, whole) {
   const project = path.join(folder, 'app');
   const options = { cwd: project, timeout: runTimeoutMs, killSignal: 'SIGKILL' };
   fs.cpSync(apps, project, { recursive: true });
   fs.writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
 
-  const parts = publicParts().map((part) => packPackage(part, path.join(folder, 'parts')));
-  for (const tarball of [whole, ...parts]) inspect(tarball);
+  inspect(whole);
   // A CommonJS program can require() the ES modules without a separate build.
   node('attw', [tool('@arethetypeswrong/cli/dist/index.js'), whole, '--profile', 'esm-only']);
 
   const mendlog = process.argv.includes('--git') ? gitUrl(path.join(folder, 'repository')) : whole;
-  run('npm install', 'npm', ['install', ...npmOptions, mendlog, ...parts, ...tools], {
+  run('npm install', 'npm', ['install', ...npmOptions, mendlog, ...tools], {
     cwd: project,
     shell: process.platform === 'win32',
   });
   // The app lists no types, as with `tsc --init`.
-  compile(project, { module: 'NodeNext', types: [] }, ['app.ts', 'light.ts', 'packages.ts']);
+  compile(project, { module: 'NodeNext', types: [] }, ['app.ts', 'light.ts']);
   compile(project, { module: 'ESNext', moduleResolution: 'Bundler' }, ['app.ts']);
-  for (const program of ['app.js', 'light.js', 'common.cjs', 'packages.js'])
-    node(program, [program], options);
+  for (const program of ['app.js', 'light.js', 'common.cjs']) node(program, [program], options);
   node('files.js', ['--enable-source-maps', 'files.js'], options);
   run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);
-  console.log(`mendlog and its ${parts.length} parts packed, installed, compiled against and run`);
+  console.log('mendlog packed, installed, compiled against and run');
 }
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
@@ -142,7 +141,7 @@ try {
   const pack = [path.join(root, 'scripts/pack.mjs'), '--no-native', path.join(folder, 'whole')];
   const whole = node('packing', pack).trim();
   if (process.argv.includes('--examples')) checkExamples(path.join(folder, 'examples'), whole);
-  else checkPackages(folder, whole);
+  else checkPackage(folder, whole);
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

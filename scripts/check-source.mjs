@@ -5,11 +5,11 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { allExtensions } from 'dependency-cruiser';
 import { INLINED_PACKAGES } from './inlined-packages.mjs';
-import { publicParts } from './tarballs.mjs';
+import { BUNDLED_PACKAGES } from './prepare.cjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const code = /\.([cm]?[jt]s|rs)$/;
-const skipped = /(^|\/)(node_modules|dist|target|wasm|\.git|\.docs-[^/]*)$/;
+const skipped = /(^|\/)(node_modules|dist|target|wasm|\.git|\.types|\.docs-[^/]*)$/;
 
 // Without a compiler that it can load, it would skip all TypeScript and report success.
 if (!allExtensions.some(({ extension, available }) => extension === '.ts' && available))
@@ -118,7 +118,7 @@ if (JSON.stringify(read('package-lock.json').packages[''].dependencies) !== JSON
 }
 
 // Apps install the root manifest's dependencies for the code of all bundled packages.
-for (const folder of publicParts()) {
+for (const folder of BUNDLED_PACKAGES.map((name) => `packages/${name}`)) {
   for (const [name, range] of Object.entries(read(`${folder}/package.json`).dependencies ?? {})) {
     const listed = INLINED_PACKAGES.includes(name) ? `^${devDependencies[name]}` : dependencies[name];
     if (name.startsWith('@mendlog/') || listed === range) continue;

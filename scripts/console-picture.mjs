@@ -47,7 +47,7 @@ const outage = async (node, { lost, hinted }) => {
 };
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-picture-'));
-const main = path.join(root, 'packages/cli/dist/main.js');
+const main = path.join(root, 'dist/cli/main.js');
 const dev = spawn(process.execPath, [main, 'dev', '--open', '--base-port', `${basePort}`], {
   cwd: folder,
   stdio: 'ignore',

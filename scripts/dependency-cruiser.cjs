@@ -1,6 +1,6 @@
 // Imports run one way, and never in a cycle. ARCHITECTURE.md has the same rules as a table.
 //
-// Each package lists what it may import; everything else is forbidden. A package's dist counts as the package.
+// Each package lists what it may import; everything else is forbidden.
 'use strict';
 
 const npm = 'node_modules/(?!@mendlog)';
@@ -223,7 +223,7 @@ module.exports = {
         path: [
           '^(fs|net|tls|http|https|os|child_process|worker_threads|timers)(/|$)',
           '/(lmdb|ws|threads)/|/(system-runtime|websocket|adapter)\\.',
-          '^packages/storage/(?!dist/formats/)',
+          '^packages/storage/(?!src/formats/)',
           SCAN_THREAD,
         ],
       },
@@ -254,7 +254,7 @@ module.exports = {
     },
   ],
   options: {
-    doNotFollow: { path: ['node_modules', '^dist', 'packages/[^/]+/dist'] },
+    doNotFollow: { path: ['node_modules', '^dist'] },
     exclude: { path: '\\.d\\.ts$' },
     tsPreCompilationDeps: true,
     combinedDependencies: false,

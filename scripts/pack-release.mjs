@@ -1,4 +1,4 @@
-// Packs a release and prints the tarballs in publishing order: native kernels, packages, `mendlog`.
+// Packs a release and prints the tarballs in publishing order: native kernels, then `mendlog`.
 //
 //   npm run release:pack -- FOLDER [REPOSITORY_URL]
 //
@@ -7,11 +7,10 @@
 // URL.
 import fs from 'node:fs';
 import path from 'node:path';
-import { manifestOf, packFiles, packPackage, publicParts } from './tarballs.mjs';
+import { manifestOf, packFiles, packMendlog } from './tarballs.mjs';
 
 const native = path.resolve(import.meta.dirname, '../packages/merkle/native');
 const libcs = { gnu: ['glibc'], musl: ['musl'] };
-const loadersOfKernels = ['packages/merkle', '.'];
 const { version, license, engines } = manifestOf('.');
 
 /** An addon is named like mendlog-merkle.linux-x64-gnu.node. */
@@ -41,14 +40,7 @@ function packRelease([folder, url]) {
   for (const kernel of kernels)
     console.log(packFiles({ ...kernel, ...origin }, [path.join(native, kernel.main)], target));
   const optionalDependencies = Object.fromEntries(kernels.map(({ name }) => [name, version]));
-  for (const part of [...publicParts(), '.'])
-    console.log(
-      packPackage(
-        part,
-        target,
-        loadersOfKernels.includes(part) ? { ...origin, optionalDependencies } : origin,
-      ),
-    );
+  console.log(packMendlog(target, { ...origin, optionalDependencies }));
 }
 
 try {

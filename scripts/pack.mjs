@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { packPackage } from './tarballs.mjs';
+import { packMendlog } from './tarballs.mjs';
 
 /** Also looks where rustup installs, as build-native.sh does. */
 function hasRust() {
@@ -42,7 +42,7 @@ function pack() {
   const { values, positionals } = parseArgs({ options, allowNegative: true, allowPositionals: true });
   const target = path.resolve(positionals[0] ?? '.');
   if (!values.native || !hasRust()) {
-    const tarball = packPackage('.', target);
+    const tarball = packMendlog(target);
     const reason = values.native ? 'Rust is not installed' : 'of --no-native';
     console.error(`Packed only the WebAssembly kernel, because ${reason}.`);
     return tarball;
@@ -51,7 +51,7 @@ function pack() {
   // The loader is bundled into dist/merkle, and looks in ../native.
   const dist = path.join(scratch.path, 'dist');
   const platform = buildAddon(path.join(dist, 'native'));
-  const tarball = packPackage('.', target, { overlays: [dist] });
+  const tarball = packMendlog(target, { overlays: [dist] });
   console.error(`Packed the native kernel for ${platform}, and WebAssembly for other platforms.`);
   return tarball;
 }

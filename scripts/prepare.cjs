@@ -1,8 +1,11 @@
 // Makes a fresh checkout usable, then runs the requested command:
 //
 //   npm start, npm test ... -> bootstrap.cjs -> install (if the lock file or Node.js changed)
-//                                            -> build   (if a source changed): packages/*/dist, then dist/
+//                                            -> bundle  (if a source changed): the code in dist/
 //                                            -> the command
+//
+// Node.js runs the sources as they are. dist/ is the package that users install, and tests start its command. Only the
+// commands that need types wait for tsc, which checks the sources and writes the package's declarations.
 //
 // Each step is skipped if its digest is unchanged, so a second run costs a few milliseconds. All messages go
 // to stderr, because stdout belongs to the command.
@@ -22,9 +25,14 @@ const { pnpm, pnpmVersion } = require('./pnpm.cjs');
 
 const root = path.resolve(__dirname, '..');
 const installRecord = path.join(root, 'node_modules/.mendlog-install');
-const buildRecord = path.join(root, 'node_modules/.mendlog-build');
+const codeRecord = path.join(root, 'node_modules/.mendlog-code');
+const typesRecord = path.join(root, 'node_modules/.mendlog-types');
 const npmRecord = path.join(root, 'node_modules/.package-lock.json');
 const lockFile = path.join(root, '.bootstrap-lock');
+const BUNDLED_PACKAGES = [
+  ...['core', 'merkle', 'query', 'transport', 'storage', 'node', 'client'],
+  ...['browser', 'embedded', 'transfer', 'cli', 'testing'],
+];
 const outputBytesMax = 64 * 1024 * 1024;
 
 /** A failure that is already explained: its message is all that the user needs to see. */
@@ -54,16 +62,10 @@ function packageFolders() {
   );
 }
 
-/** The packages that tsc builds. The console is bundled instead, and its bundle is checked in. */
-function compiledFolders() {
+/** The projects that tsc checks. The console has its own check, and its bundle is checked in. */
+function checkedFolders() {
   const { references } = JSON.parse(fs.readFileSync(path.join(root, 'tsconfig.json'), 'utf8'));
   return references.map((reference) => reference.path);
-}
-
-function publicPackages() {
-  return packageFolders().filter(
-    (folder) => JSON.parse(readOrEmpty(path.join(root, folder, 'package.json'))).private !== true,
-  );
 }
 
 function filesBelow(folder) {
@@ -92,11 +94,8 @@ function installDigest() {
 }
 
 function buildDigest() {
-  const configs = compiledFolders().flatMap((folder) => [
-    `${folder}/tsconfig.json`,
-    `${folder}/package.json`,
-  ]);
-  const sources = compiledFolders().flatMap((folder) => filesBelow(`${folder}/src`));
+  const configs = checkedFolders().flatMap((folder) => [`${folder}/tsconfig.json`, `${folder}/package.json`]);
+  const sources = checkedFolders().flatMap((folder) => filesBelow(`${folder}/src`));
   const shared = [
     'pnpm-lock.yaml',
     'package.json',
@@ -109,25 +108,6 @@ function buildDigest() {
     ...filesBelow('packages/node/page'),
   ];
   return digest([...shared, ...configs, ...sources]);
-}
-
-/** Finds missing outputs, and outputs whose source was removed. */
-function compareOutputs(folders = compiledFolders()) {
-  const missing = [];
-  const stale = [];
-  for (const folder of folders) {
-    const names = filesBelow(`${folder}/src`).filter((file) => /(?<!\.d)\.ts$/.test(file));
-    const stems = new Set(names.map((file) => path.relative(`${folder}/src`, file).slice(0, -'.ts'.length)));
-    for (const stem of stems) {
-      const output = `${folder}/dist/${stem}.js`;
-      if (!fs.existsSync(path.join(root, output))) missing.push(output);
-    }
-    for (const file of filesBelow(`${folder}/dist`)) {
-      const stem = path.relative(`${folder}/dist`, file).replace(/(\.d\.ts|\.js)(\.map)?$/, '');
-      if (!stems.has(stem) && !file.endsWith('.tsbuildinfo')) stale.push(file);
-    }
-  }
-  return { missing, stale };
 }
 
 /** Runs a tool quietly; shows what it printed only when it fails. */
@@ -184,7 +164,7 @@ function install() {
 }
 
 function buildWith(tool, args) {
-  run('Building the packages', () =>
+  run('Building the package', () =>
     spawnSync(process.execPath, [path.join(root, 'node_modules', tool), ...args], {
       cwd: root,
       encoding: 'utf8',
@@ -197,38 +177,30 @@ function compile(...args) {
   buildWith('@typescript/native/bin/tsc', ['-b', ...args]);
 }
 
-function compileExactly(folders) {
-  compile(...folders);
-  // tsc trusts its build info, so it regenerates a manually deleted output only when forced.
-  if (compareOutputs(folders).missing.length > 0) compile('--force', ...folders);
-  // tsc leaves the outputs of a removed source behind, and they would be packed.
-  for (const file of compareOutputs(folders).stale) fs.rmSync(path.join(root, file));
+function bundle(withTypes) {
+  const environment = withTypes ? ['--environment', 'WITH_TYPES'] : [];
+  buildWith('rolldown/bin/cli.mjs', ['--config', 'scripts/rolldown.config.mjs', ...environment]);
 }
 
-function bundle() {
-  buildWith('rolldown/bin/cli.mjs', ['--config', 'scripts/rolldown.config.mjs']);
+function isBuilt(needsTypes) {
+  const [record, file] = needsTypes ? [typesRecord, 'dist/index.d.ts'] : [codeRecord, 'dist/index.js'];
+  return readOrEmpty(record) === buildDigest() && fs.existsSync(path.join(root, file));
 }
 
-function isBuilt() {
-  return (
-    readOrEmpty(buildRecord) === buildDigest() &&
-    compareOutputs().missing.length === 0 &&
-    fs.existsSync(path.join(root, 'dist/index.js'))
-  );
-}
-
-function build() {
-  if (isBuilt()) return;
-  say('Building the packages with tsc ...');
-  const startMs = performance.now();
-  fs.rmSync(buildRecord, { force: true });
-  const isPackage = (folder) => folder.startsWith('packages/');
-  compileExactly(compiledFolders().filter(isPackage));
-  bundle();
-  // The examples import the bundle, as an application does.
-  compileExactly(compiledFolders().filter((folder) => !isPackage(folder)));
-  fs.writeFileSync(buildRecord, buildDigest());
-  say(`Built the packages in ${seconds(startMs)}.`);
+function build(needsTypes) {
+  if (isBuilt(needsTypes)) return;
+  say('Building the package ...');
+  const [startMs, sources] = [performance.now(), buildDigest()];
+  for (const record of [codeRecord, typesRecord]) fs.rmSync(record, { force: true });
+  if (needsTypes) compile(...checkedFolders().filter((folder) => folder.startsWith('packages/')));
+  bundle(needsTypes);
+  fs.writeFileSync(codeRecord, sources);
+  if (needsTypes) {
+    // The examples import the package, as an application does.
+    compile();
+    fs.writeFileSync(typesRecord, sources);
+  }
+  say(`Built the package in ${seconds(startMs)}.`);
 }
 
 /** Whether a `pnpm install` is running this script, and has installed all that the lock file lists. */
@@ -249,7 +221,7 @@ function isInstalledByOthers() {
 }
 
 function buildForOthers() {
-  const folders = [...publicPackages(), 'packages/embedded'];
+  const folders = BUNDLED_PACKAGES.map((name) => `packages/${name}`);
   // npm is unaware of the workspace, so the packages resolve each other from the root.
   const scope = path.join(root, 'node_modules/@mendlog');
   fs.mkdirSync(scope, { recursive: true });
@@ -259,7 +231,7 @@ function buildForOthers() {
   }
   // The types were checked with the versions of the lock file, and newer ones may be here.
   compile('--noCheck', ...folders);
-  bundle();
+  bundle(true);
 }
 
 /** Runs a program of this project in the foreground; its exit status becomes ours. */
@@ -276,7 +248,7 @@ async function inProcess(file, args) {
 }
 
 async function mendlog(args) {
-  await inProcess('packages/cli/dist/main.js', args);
+  await inProcess('dist/cli/main.js', args);
 }
 
 const commands = {
@@ -284,9 +256,9 @@ const commands = {
   mendlog: (args) => mendlog(args),
   'load-test': (args) => mendlog(['load-test', ...args]),
   'integration-test': (args) => mendlog(['integration-test', ...args]),
-  'audit-service': (args) => inProcess('examples/audit-service/dist/start.js', args),
-  bench: (args) => inProcess('bench/dist/main.js', args),
-  chaos: (args) => inProcess('packages/chaos/dist/main.js', args),
+  'audit-service': (args) => inProcess('examples/audit-service/src/start.ts', args),
+  bench: (args) => inProcess('bench/src/main.ts', args),
+  chaos: (args) => inProcess('packages/chaos/src/main.ts', args),
   test: (args) => foreground([path.join(__dirname, 'test.mjs'), ...args]),
   check: (args) => foreground([path.join(__dirname, 'test.mjs'), '--static', ...args]),
   build: () => {},
@@ -297,6 +269,8 @@ const commands = {
   prepare: () => {},
   format: () => foreground([path.join(root, 'node_modules/@biomejs/biome/bin/biome'), 'check', '--write']),
 };
+
+const NEED_TYPES = ['build', 'prepare', 'check', 'docs', 'pack', 'release:pack'];
 
 async function main([name = 'build', ...args]) {
   // Installing the dependencies runs the script "prepare" too.
@@ -309,15 +283,16 @@ async function main([name = 'build', ...args]) {
     }
     // Formatting must work on a tree that does not compile.
     const needsBuild = name !== 'format';
+    const needsTypes = name === 'test' ? ['--all', '--long'].includes(args[0]) : NEED_TYPES.includes(name);
     if (name === 'prepare' && followsPnpmInstall()) fs.writeFileSync(installRecord, installDigest());
     // An application that links a built checkout runs "prepare" too, perhaps with another Node.js. That needs no work.
-    if (name === 'prepare' && isBuilt()) return;
+    if (name === 'prepare' && isBuilt(true)) return;
     if (name === 'prepare' && isInstalledByOthers()) {
       await withLock(lockFile, say, buildForOthers);
-    } else if (!isInstalled() || !isBuilt()) {
+    } else if (!isInstalled() || !isBuilt(needsTypes)) {
       await withLock(lockFile, say, () => {
         install();
-        if (needsBuild) build();
+        if (needsBuild) build(needsTypes);
       });
     }
   } catch (error) {
@@ -329,4 +304,4 @@ async function main([name = 'build', ...args]) {
   await command(args);
 }
 
-module.exports = { main, packageFolders };
+module.exports = { BUNDLED_PACKAGES, main, packageFolders };

@@ -1,23 +1,25 @@
-// Bundles the compiled workspace packages into dist/, the `mendlog` package. The code is not minified, and its
+// Bundles the sources of the workspace packages into dist/, the `mendlog` package. The code is not minified, and its
 // source maps lead to the TypeScript. It is bundled because Node.js loads a few files much faster than 700.
+// With WITH_TYPES in the environment, it also bundles the declarations that tsc has written to packages/*/.types.
 import fs from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import { defineConfig } from 'rolldown';
-import { dts } from 'rolldown-plugin-dts';
 import { INLINED_PACKAGES } from './inlined-packages.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
+const withTypes = process.env.WITH_TYPES !== undefined;
 
 /** The `exports` of package.json: the path in dist/, and the module in packages/. */
 const EXPORTS = {
-  index: 'embedded/dist/mendlog',
-  'browser/index': 'browser/dist/index',
-  'client/index': 'client/dist/index',
-  'client/pino/index': 'client/dist/pino/index',
-  'transfer/offline/index': 'transfer/dist/offline/index',
-  'node/engine': 'node/dist/engine',
-  'testing/index': 'testing/dist/index',
-  'transfer/index': 'transfer/dist/index',
+  index: 'embedded/src/mendlog',
+  'browser/index': 'browser/src/index',
+  'client/index': 'client/src/index',
+  'client/pino/index': 'client/src/pino/index',
+  'transfer/offline/index': 'transfer/src/offline/index',
+  'node/engine': 'node/src/engine',
+  'testing/index': 'testing/src/index',
+  'transfer/index': 'transfer/src/index',
 };
 
 /**
@@ -25,18 +27,18 @@ const EXPORTS = {
  * out. bundle-check.ts must run before the rest, and wasm-file.ts recognizes an app's bundle by the name of its file.
  */
 const SEPARATE = {
-  'embedded/index': 'embedded/dist/index',
-  'embedded/check': 'embedded/dist/bundle-check',
-  'merkle/locate': 'merkle/dist/wasm-file',
+  'embedded/index': 'embedded/src/index',
+  'embedded/check': 'embedded/src/bundle-check',
+  'merkle/locate': 'merkle/src/wasm-file',
 };
 
 // The code finds programs and assets by relative URL, so each is placed where that URL leads from its chunk.
 // scripts/packed-app/files.js uses them in an installed package.
 const PROGRAMS = {
-  'cli/main': 'cli/dist/main',
-  'node/chunks/worker-main': 'node/dist/process/worker/worker-main',
-  'extensions/search/scan-thread-main': 'node/dist/extensions/search/scan-thread-main',
-  'compression/thread-main': 'storage/dist/compression/thread-main',
+  'cli/main': 'cli/src/main',
+  'node/chunks/worker-main': 'node/src/process/worker/worker-main',
+  'node/chunks/scan-thread-main': 'node/src/extensions/search/scan-thread-main',
+  'storage/thread-main': 'storage/src/compression/thread-main',
 };
 const ASSETS = {
   page: 'node/page',
@@ -44,9 +46,9 @@ const ASSETS = {
   'wasm/search.wasm': 'query/wasm/search.wasm',
 };
 
-function inputs(modules, extension) {
+function inputs(modules, fileOf = (source) => source) {
   return Object.fromEntries(
-    Object.entries(modules).map(([name, file]) => [name, path.join(root, 'packages', file + extension)]),
+    Object.entries(modules).map(([name, file]) => [name, fileOf(path.join(root, 'packages', `${file}.ts`))]),
   );
 }
 
@@ -63,19 +65,36 @@ function chunkFileNames({ moduleIds, facadeModuleId }) {
 const isOwn = (file) => file.startsWith(path.join(root, 'packages'));
 const isBundled = (id) => ['@mendlog', ...INLINED_PACKAGES].some((name) => `${id}/`.startsWith(`${name}/`));
 
-const compilerSourceMaps = {
-  name: 'compiler-source-maps',
-  load(file) {
-    if (!isOwn(file) || !fs.existsSync(`${file}.map`)) return undefined;
-    const map = JSON.parse(fs.readFileSync(`${file}.map`, 'utf8'));
-    const sources = map.sources.map((source) => path.resolve(file, '..', source));
-    const sourcesContent = sources.map((source) => fs.readFileSync(source, 'utf8'));
-    return { code: fs.readFileSync(file, 'utf8'), map: { ...map, sources, sourcesContent } };
+/** A source names a program beside it by the TypeScript file. The extensions have one length, so no position moves. */
+const programUrls = {
+  name: 'program-urls',
+  transform: {
+    filter: { code: ".ts', import.meta.url)" },
+    handler: (code) => ({ code: code.replace(/\.ts(?=', import\.meta\.url\))/g, '.js'), map: null }),
+  },
+};
+
+function declarationsOf(source) {
+  return path.join(root, path.relative(root, source).replace(/\bsrc\b(.*)\.ts$/, '.types$1.d.ts'));
+}
+
+/** The `exports` of the workspace packages name their sources. */
+const workspaceDeclarations = {
+  name: 'workspace-declarations',
+  resolveId: {
+    order: 'pre',
+    filter: { id: /^@mendlog\// },
+    handler: (id, importer) => declarationsOf(createRequire(importer).resolve(id)),
   },
 };
 
 const assets = {
   name: 'assets',
+  // Without WITH_TYPES the declarations stay, for an application that links this checkout.
+  renderStart() {
+    for (const file of fs.globSync(withTypes ? 'dist/*' : 'dist/**/*.{js,map}', { cwd: root }))
+      fs.rmSync(path.join(root, file), { recursive: true });
+  },
   writeBundle() {
     for (const [to, from] of Object.entries(ASSETS))
       fs.cpSync(path.join(root, 'packages', from), path.join(root, 'dist', to), { recursive: true });
@@ -97,43 +116,45 @@ const common = {
   cwd: root,
   platform: 'node',
   tsconfig: false,
+  // An import whose names are all marked `type` still loads its module, as in Node.js.
+  transform: { typescript: { onlyRemoveTypeImports: true } },
   external: (id) => !id.startsWith('.') && !isBundled(id) && !path.isAbsolute(id),
 };
 
-export default defineConfig([
-  {
-    ...common,
-    input: inputs({ ...EXPORTS, ...SEPARATE, ...PROGRAMS }, '.js'),
-    plugins: [compilerSourceMaps, assets],
-    // Otherwise each package is split by which of the commands use which of its modules.
-    treeshake: { moduleSideEffects: (id, isExternal) => isExternal || isOwn(id) || undefined },
-    output: {
-      dir: 'dist',
-      cleanDir: true,
-      chunkFileNames,
-      codeSplitting: {
-        groups: INLINED_PACKAGES.map((name) => ({
-          name: `vendor/${name}/index`,
-          test: (id) => id.includes(path.join('node_modules', name, path.sep)),
-        })),
-      },
-      sourcemap: true,
-      keepNames: true,
-      minify: false,
-      minifyInternalExports: false,
+const code = {
+  ...common,
+  input: inputs({ ...EXPORTS, ...SEPARATE, ...PROGRAMS }),
+  plugins: [programUrls, assets],
+  // Otherwise each package is split by which of the commands use which of its modules.
+  treeshake: { moduleSideEffects: (id, isExternal) => isExternal || isOwn(id) || undefined },
+  output: {
+    dir: 'dist',
+    chunkFileNames,
+    codeSplitting: {
+      groups: INLINED_PACKAGES.map((name) => ({
+        name: `vendor/${name}/index`,
+        test: (id) => id.includes(path.join('node_modules', name, path.sep)),
+      })),
     },
+    sourcemap: true,
+    keepNames: true,
+    minify: false,
+    minifyInternalExports: false,
   },
-  {
-    ...common,
-    input: inputs(EXPORTS, '.d.ts'),
-    plugins: [dts({ dtsOnly: true, generator: 'oxc', tsconfig: false }), directiveLines],
-    output: {
-      dir: 'dist',
-      chunkFileNames: 'types/[name].js',
-      minifyInternalExports: false,
-      // For an app whose tsconfig.json lists no types.
-      postBanner: ({ imports }) =>
-        imports.some((id) => id.startsWith('node:')) ? '/// <reference types="node" />' : '',
-    },
+};
+
+const types = ({ dts }) => ({
+  ...common,
+  input: inputs(EXPORTS, declarationsOf),
+  plugins: [workspaceDeclarations, dts({ dtsOnly: true, generator: 'oxc', tsconfig: false }), directiveLines],
+  output: {
+    dir: 'dist',
+    chunkFileNames: 'types/[name].js',
+    minifyInternalExports: false,
+    // For an app whose tsconfig.json lists no types.
+    postBanner: ({ imports }) =>
+      imports.some((id) => id.startsWith('node:')) ? '/// <reference types="node" />' : '',
   },
-]);
+});
+
+export default defineConfig(withTypes ? [code, types(await import('rolldown-plugin-dts'))] : code);

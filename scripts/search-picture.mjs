@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 
 const root = path.resolve(import.meta.dirname, '..');
 const { chromium } = createRequire(path.join(root, 'tests/system/package.json'))('playwright-core');
-const { startCluster } = await import(pathToFileURL(path.join(root, 'packages/testing/dist/index.js')).href);
+const { startCluster } = await import(pathToFileURL(path.join(root, 'packages/testing/src/index.ts')).href);
 
 const START_MS = Date.UTC(2026, 10, 24, 12);
 const logs = { api: [], db: [] };

@@ -12,16 +12,6 @@ export function manifestOf(folder) {
   return JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
 }
 
-/** Folders of the @mendlog/* packages that are published. */
-export function publicParts() {
-  return fs
-    .readdirSync(path.join(root, 'packages'))
-    .map((name) => `packages/${name}`)
-    .filter(
-      (folder) => fs.existsSync(path.join(root, folder, 'package.json')) && !manifestOf(folder).private,
-    );
-}
-
 /** Packs these files and folders with the license and the third-party notices; returns the tarball's path. */
 export function packFiles(manifest, files, target) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-pack-'));
@@ -41,16 +31,10 @@ export function packFiles(manifest, files, target) {
 }
 
 /**
- * Packs a package of the workspace, with `more` in its manifest. Each of the `overlays` is a folder whose files are added
- * to the package's folder of that name. All packages have one version.
+ * Packs `mendlog`, with `more` in its manifest. Each of the `overlays` is a folder whose files are added to the package's
+ * folder of that name.
  */
-export function packPackage(folder, target, { overlays = [], ...more } = {}) {
-  const { scripts, devDependencies, packageManager, ...manifest } = manifestOf(folder);
-  const pinned = JSON.parse(JSON.stringify(manifest).replaceAll('workspace:*', manifest.version));
-  const names = ['README.md', ...manifest.files.filter((name) => !name.startsWith('!'))];
-  return packFiles(
-    { ...pinned, files: [...new Set([...manifest.files, NOTICES_FILE])], ...more },
-    [...names.map((name) => path.join(folder, name)), ...overlays],
-    target,
-  );
+export function packMendlog(target, { overlays = [], ...more } = {}) {
+  const { scripts, devDependencies, packageManager, ...manifest } = manifestOf('.');
+  return packFiles({ ...manifest, ...more }, ['README.md', ...manifest.files, ...overlays], target);
 }

@@ -1,7 +1,7 @@
 // Checks tiers.ts: every test file belongs to a tier, and the random tests of the gate use a fixed seed.
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { GATE, matching, ROOT, SHARDS, sourceOf, testFiles, tiersOf } from './tiers.js';
+import { GATE, matching, ROOT, SHARDS, sourceOf, testFiles, tiersOf } from './tiers.ts';
 
 test('tiers: every test file is in one (else add it to tests/tiers.ts)', () => {
   const files = testFiles();

@@ -1,8 +1,8 @@
 /** `npm run bench -- [SUITE] [FLAGS]`: chooses a suite, reads its flags and runs it. */
 import { availableParallelism } from 'node:os';
 import { messageOf } from '@mendlog/core';
-import { DEFAULT_SUITE, SUITES, suitesHelp } from './catalog.js';
-import { Run } from './harness/run.js';
+import { DEFAULT_SUITE, SUITES, suitesHelp } from './catalog.ts';
+import { Run } from './harness/run.ts';
 
 const SIGNAL_NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 /** Released commands pass these flags of the `api` suite without naming it. */

@@ -5,12 +5,12 @@ import { resolve } from 'node:path';
 import { type Ending, startCommand } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test, vi } from 'vitest';
-import { summaryTable } from '../src/comparison/tables.js';
-import { PauseWatch } from '../src/failover/pause-watch.js';
-import { spreadOf } from '../src/harness/statistics.js';
-import { formatTable } from '../src/harness/table.js';
+import { summaryTable } from '../src/comparison/tables.ts';
+import { PauseWatch } from '../src/failover/pause-watch.ts';
+import { spreadOf } from '../src/harness/statistics.ts';
+import { formatTable } from '../src/harness/table.ts';
 
-const MAIN = resolve(import.meta.dirname, '../dist/main.js');
+const MAIN = resolve(import.meta.dirname, '../src/main.ts');
 const TIMEOUT_MS = 240_000;
 
 /** Rows that each suite must print. */

@@ -1,6 +1,6 @@
 /**
  * Three nodes inside three services: each service embeds its own node beside what it serves, and any of
- * them may die. Here they share one process: `node examples/dist/embedded.js`.
+ * them may die. Here they share one process: `node examples/src/embedded.ts`.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';

@@ -1,4 +1,4 @@
-/** Serves an application's tRPC router and a node's on one port: `node examples/dist/own-router.js`. */
+/** Serves an application's tRPC router and a node's on one port: `node examples/src/own-router.ts`. */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';

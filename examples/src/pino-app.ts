@@ -1,4 +1,4 @@
-/** Logs with pino to a node, and finds one request again: `node examples/dist/pino-app.js`. */
+/** Logs with pino to a node, and finds one request again: `node examples/src/pino-app.ts`. */
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

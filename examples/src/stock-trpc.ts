@@ -1,9 +1,9 @@
-/** Calls a node with standard tRPC clients, over HTTP and over WebSocket: `node examples/dist/stock-trpc.js`. */
+/** Calls a node with standard tRPC clients, over HTTP and over WebSocket: `node examples/src/stock-trpc.ts`. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createNode } from 'mendlog';
-import { overHttp, overWebSocket } from './trpc-clients.js';
+import { overHttp, overWebSocket } from './trpc-clients.ts';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));
 {

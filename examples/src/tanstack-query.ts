@@ -1,6 +1,6 @@
 /**
  * The client for web pages behind TanStack Query, whose hooks for React, Vue and others take the same options:
- * `node examples/dist/tanstack-query.js`.
+ * `node examples/src/tanstack-query.ts`.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 // Renders the API reference: an index, and a page per entry point.
 import fs from 'node:fs';
-import { NODE_SETTINGS } from '../../packages/node/dist/settings/node-settings.js';
-import { SERVER_SETTINGS } from '../../packages/node/dist/settings/server-settings.js';
+import { NODE_SETTINGS } from '../../packages/node/src/settings/node-settings.ts';
+import { SERVER_SETTINGS } from '../../packages/node/src/settings/server-settings.ts';
 import { ENTRY_POINTS, LOW_LEVEL, STORAGE_PORTS } from './entry-points.mjs';
 import { anchorOf, blocks, code, fenced, prose, sentence } from './markdown.mjs';
 import { exportsOf, nameOf, readSymbol } from './read-types.mjs';

@@ -1,7 +1,7 @@
 // Renders the command-line reference from the commander tree that the `mendlog` command runs.
-import { program } from '../../packages/cli/dist/program.js';
-import { variableOf } from '../../packages/node/dist/process/config/read-config.js';
-import { SETTING_KEYS, settingOf } from '../../packages/node/dist/process/config/setting-keys.js';
+import { program } from '../../packages/cli/src/program.ts';
+import { variableOf } from '../../packages/node/src/process/config/read-config.ts';
+import { SETTING_KEYS, settingOf } from '../../packages/node/src/process/config/setting-keys.ts';
 import { anchorOf, blocks, code, fenced, prose, sentence, table } from './markdown.mjs';
 
 const INTRODUCTION = `# Command-line reference

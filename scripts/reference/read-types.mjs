@@ -14,9 +14,9 @@ const isLibrary = (file) => path.relative(root, file).includes('node_modules');
 
 /** A module's declaration file is faster to read than its source, but lacks the comments in zod schemas. */
 function fileToRead(file) {
-  const [, folder, name] = /^(.*)\/(?:src|dist)\/(.*?)(?:\.d)?\.ts$/.exec(file);
+  const [, folder, name] = /^(.*)\/(?:src|\.types)\/(.*?)(?:\.d)?\.ts$/.exec(file);
   const source = `${folder}/src/${name}.ts`;
-  return ts.sys.readFile(source).includes("from 'zod'") ? source : `${folder}/dist/${name}.d.ts`;
+  return ts.sys.readFile(source).includes("from 'zod'") ? source : `${folder}/.types/${name}.d.ts`;
 }
 
 function createProgram() {

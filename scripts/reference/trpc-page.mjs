@@ -1,5 +1,5 @@
 // The list of tRPC procedures, from their declarations.
-import { jsonCalls } from '../../packages/node/dist/process/all-calls.js';
+import { jsonCalls } from '../../packages/node/src/process/all-calls.ts';
 import { blocks, code, prose, table } from './markdown.mjs';
 
 const PERMISSIONS = { nothing: 'none', token: 'any' };

@@ -23,18 +23,18 @@ const program = (name, job, commandLine) => ({
 
 const chaos = (name, ...options) =>
   program(name, { minutes: 4, tools: ['cc'] }, (seed) => [
-    ...[process.execPath, 'packages/chaos/dist/main.js'],
+    ...[process.execPath, 'packages/chaos/src/main.ts'],
     ...['--seconds', '180', '--seed', seed, ...options],
   ]);
 
 const simulation = (name) =>
   program(`simulation-${name}`, { minutes: 1 }, (seed) => [
-    ...[process.execPath, 'packages/sim/dist/main.js'],
+    ...[process.execPath, 'packages/sim/src/main.ts'],
     ...['--simulation', name, '--seeds', '100', '--first-seed', seed],
   ]);
 
 export async function allJobs() {
-  const { SIMULATIONS } = await import('../../packages/sim/dist/scenario.js');
+  const { SIMULATIONS } = await import('../../packages/sim/src/scenario.ts');
   return [
     ...SIMULATIONS.map(simulation),
     chaos('chaos'),

@@ -69,7 +69,6 @@ export class Run {
     const ok = await this.#foreground(
       [process.execPath, tool('vitest/vitest.mjs'), 'run', ...reporters, ...args],
       {
-        VITEST_COMPILED: '1',
         VITEST_TIER: tier,
         ...(seed && { MENDLOG_TEST_SEED: `${seed}` }),
         ...env,

@@ -6,8 +6,8 @@ import { processesWith } from '@mendlog/test-support/processes';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 
-const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
-const CHECK_HISTORY = resolve(import.meta.dirname, '../../packages/sim/dist/check-history.js');
+const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/src/main.ts');
+const CHECK_HISTORY = resolve(import.meta.dirname, '../../packages/sim/src/check-history.ts');
 const TIMEOUT_MS = 180_000;
 /** All but the disk faults, which take a C compiler. */
 const KINDS = [

@@ -8,8 +8,8 @@ import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test } from 'vitest';
-import { Seeded } from '../../packages/core/src/conformance/seeded.js';
-import { memoryStoreOptions } from '../../packages/node/test/support/memory-store-options.js';
+import { Seeded } from '../../packages/core/src/conformance/seeded.ts';
+import { memoryStoreOptions } from '../../packages/node/test/support/memory-store-options.ts';
 
 interface Written {
   readonly key: string;

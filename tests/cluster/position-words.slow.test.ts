@@ -8,10 +8,10 @@ import { runMendlog } from '@mendlog/test-support/command';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { PartitionAdmin } from '../../packages/client/dist/admin/partition-admin.js';
-import { ConsumerAdmin } from '../../packages/client/dist/consumers/consumer-admin.js';
-import { ConsumerRegistry } from '../../packages/node/dist/extensions/consumers/consumer-registry.js';
-import { ConsumerStore } from '../../packages/node/dist/extensions/consumers/consumer-store.js';
+import { PartitionAdmin } from '../../packages/client/src/admin/partition-admin.ts';
+import { ConsumerAdmin } from '../../packages/client/src/consumers/consumer-admin.ts';
+import { ConsumerRegistry } from '../../packages/node/src/extensions/consumers/consumer-registry.ts';
+import { ConsumerStore } from '../../packages/node/src/extensions/consumers/consumer-store.ts';
 
 const releases = {
   current: undefined,

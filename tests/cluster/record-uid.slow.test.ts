@@ -3,7 +3,7 @@ import { createClient as createBrowserClient } from '@mendlog/browser';
 import { draftsOfAttempt, encodeDrafts, newAppendDraft } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { systemRuntime } from '../../packages/transport/src/system-runtime.js';
+import { systemRuntime } from '../../packages/transport/src/system-runtime.ts';
 
 test('uid: both versions of an append have the same, and an equal value has another', async () => {
   await using cluster = await BareCluster.start(3);

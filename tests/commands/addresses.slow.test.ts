@@ -9,7 +9,7 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { connectCluster } from '../../packages/cli/src/connection/connect-cluster.js';
+import { connectCluster } from '../../packages/cli/src/connection/connect-cluster.ts';
 
 async function forward(from: number, to: number): Promise<Disposable> {
   const sockets: Socket[] = [];

@@ -8,7 +8,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
 
-const CLIENT = new URL('../../packages/client/dist/index.js', import.meta.url).href;
+const CLIENT = new URL('../../packages/client/src/index.ts', import.meta.url).href;
 
 async function startDev(cwd: string, ...options: string[]) {
   const basePort = await freeBasePort();

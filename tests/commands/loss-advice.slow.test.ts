@@ -13,7 +13,7 @@ import { counters } from '@mendlog/test-support/records';
 import { segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { findUnreadable } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
-import { unreadableIn } from '../../packages/cli/src/operating/erase-targets.js';
+import { unreadableIn } from '../../packages/cli/src/operating/erase-targets.ts';
 
 const QUIET = { log: { debug() {}, info() {}, warn() {} } };
 const PATIENCE = { timeout: 30_000 };

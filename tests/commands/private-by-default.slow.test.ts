@@ -55,7 +55,7 @@ test('data directories, backups, restores and exports are private', async () => 
   for (const line of ['export --data data --partition cards --to offline', 'restore backup --to restored'])
     expect(await run(line)).toMatchObject({ status: 0 });
   const redirected = openSync(at('redirected'), 'w');
-  const main = join(import.meta.dirname, '../../packages/cli/dist/main.js');
+  const main = join(import.meta.dirname, '../../dist/cli/main.js');
   execFileSync(process.execPath, [main, 'export', '--data', at('data'), '--partition', 'cards'], {
     env: { MENDLOG_CLUSTER_SECRET: secret },
     stdio: ['ignore', redirected, 'ignore'],

@@ -5,7 +5,7 @@ import { freePort } from '@mendlog/node/free-ports';
 import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { serverFlagsIn } from '../../packages/cli/src/server/probe.js';
+import { serverFlagsIn } from '../../packages/cli/src/server/probe.ts';
 
 const ENV = {
   MENDLOG_ID: 'n1',

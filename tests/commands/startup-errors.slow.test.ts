@@ -9,7 +9,7 @@ import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkedJson } from '../../packages/storage/src/data-dir/checked-json.js';
+import { checkedJson } from '../../packages/storage/src/data-dir/checked-json.ts';
 
 const LINE_BYTES_MAX = 1024 * 1024;
 

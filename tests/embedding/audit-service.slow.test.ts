@@ -6,14 +6,14 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
-const { AUDIT_SERVICE = resolve(import.meta.dirname, '../../examples/audit-service/dist') } = process.env;
+const { AUDIT_SERVICE = resolve(import.meta.dirname, '../../examples/audit-service/src') } = process.env;
 const PATIENTLY = { timeout: 30_000 };
 const EVENTS = 90;
 
 test('audit service: each event is stored once, although a replica is killed under requests', async () => {
   using folder = temporaryFolder();
   const port = await freeBasePort();
-  await using service = startCommand(process.execPath, [join(AUDIT_SERVICE, 'start.js')], {
+  await using service = startCommand(process.execPath, [join(AUDIT_SERVICE, 'start.ts')], {
     env: { PORT: String(port), DATA_DIR: folder.path },
   });
   await expect.poll(() => service.stdout + service.stderr, PATIENTLY).toMatch(/( serves .*){3}/s);

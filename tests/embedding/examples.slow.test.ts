@@ -24,6 +24,6 @@ test('examples: every example has a test', () => {
 });
 
 test.each(Object.entries(PRINTED))('examples: %s prints the expected output', async (name, printed) => {
-  const { stdout, stderr } = await run(process.execPath, [`${FOLDER}/dist/${name.replace('.ts', '.js')}`]);
+  const { stdout, stderr } = await run(process.execPath, [`${FOLDER}/src/${name}`]);
   expect({ stdout, stderr }).toEqual({ stdout: printed, stderr: '' });
 });

@@ -3,20 +3,20 @@
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { ROOT } from '../tiers.js';
+import { ROOT } from '../tiers.ts';
 
 const ENTRIES = [
-  'embedded/dist/index',
-  'client/dist/index',
-  'client/dist/pino/index',
-  'browser/dist/index',
-  'transfer/dist/index',
-  'testing/dist/index',
-  'transfer/dist/offline/index',
+  'embedded/src/index',
+  'client/src/index',
+  'client/src/pino/index',
+  'browser/src/index',
+  'transfer/src/index',
+  'testing/src/index',
+  'transfer/src/offline/index',
 ];
 
 test('every optional property of an argument of the package accepts undefined', () => {
-  const files = ENTRIES.map((entry) => join(ROOT, 'packages', `${entry}.d.ts`));
+  const files = ENTRIES.map((entry) => join(ROOT, 'packages', `${entry}.ts`));
   const program = ts.createProgram(files, {
     strict: true,
     exactOptionalPropertyTypes: true,

@@ -1,10 +1,10 @@
 // The image and ops/compose.yaml under a real Docker engine, through the procedures in ops/README.md. Needs root.
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { OPS } from '../system/support/namespaces.js';
-import { Application } from './support/application.js';
-import { BASE_IMAGE, buildImages, PREVIOUS_RELEASE, startDocker } from './support/docker.js';
-import { CURL, Enclosure } from './support/enclosure.js';
-import { LaggingDns } from './support/lagging-dns.js';
+import { OPS } from '../system/support/namespaces.ts';
+import { Application } from './support/application.ts';
+import { BASE_IMAGE, buildImages, PREVIOUS_RELEASE, startDocker } from './support/docker.ts';
+import { CURL, Enclosure } from './support/enclosure.ts';
+import { LaggingDns } from './support/lagging-dns.ts';
 
 const NODES = ['node1', 'node2', 'node3'];
 const COMPOSE = `docker compose --file ${OPS}/compose.yaml --file test.json`;

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { expect, test } from 'vitest';
-import { packedProject } from '../system/support/packed-project.js';
-import { ROOT } from '../system/support/project.js';
+import { packedProject } from '../system/support/packed-project.ts';
+import { ROOT } from '../system/support/project.ts';
 
 const PATIENTLY = { timeout: 120_000, interval: 250 };
 

@@ -5,11 +5,11 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startKafka } from '../../bench/src/targets/kafka-broker.js';
-import { BUCKET, startS3 } from '../../bench/src/targets/s3-server.js';
-import { Image } from '../system/support/buildah.js';
-import { IMAGE_USER, outputOf } from '../system/support/namespaces.js';
-import { inTopic } from '../system/support/targets.js';
+import { startKafka } from '../../bench/src/targets/kafka-broker.ts';
+import { BUCKET, startS3 } from '../../bench/src/targets/s3-server.ts';
+import { Image } from '../system/support/buildah.ts';
+import { IMAGE_USER, outputOf } from '../system/support/namespaces.ts';
+import { inTopic } from '../system/support/targets.ts';
 
 const folder = temporaryFolder();
 let image: Image;

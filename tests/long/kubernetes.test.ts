@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { buildImages, PREVIOUS_RELEASE, startDocker } from './support/docker.js';
-import { CURL, ENGINES, Enclosure } from './support/enclosure.js';
-import { HelmRelease, IMAGES } from './support/helm-release.js';
-import { type Family, type Kubernetes, startKubernetes } from './support/kubernetes.js';
+import { buildImages, PREVIOUS_RELEASE, startDocker } from './support/docker.ts';
+import { CURL, ENGINES, Enclosure } from './support/enclosure.ts';
+import { HelmRelease, IMAGES } from './support/helm-release.ts';
+import { type Family, type Kubernetes, startKubernetes } from './support/kubernetes.ts';
 
 const GATEWAY = { enabled: true, replicas: 1 };
 const SINGLE = { replicas: 1, founders: 1, shutdownDelayMs: 0 };

@@ -9,9 +9,9 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { SEED } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
-import { install } from '../../bench/src/comparison/kits.js';
-import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
-import { Random } from '../../packages/sim/src/world/random.js';
+import { install } from '../../bench/src/comparison/kits.ts';
+import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.ts';
+import { Random } from '../../packages/sim/src/world/random.ts';
 
 const FIELDS = '_msg_field=msg&_time_field=time&_stream_fields=hostname';
 const random = new Random(SEED);

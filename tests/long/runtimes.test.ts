@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
-import { packedProject } from '../system/support/packed-project.js';
-import { Project, ROOT } from '../system/support/project.js';
+import { packedProject } from '../system/support/packed-project.ts';
+import { Project, ROOT } from '../system/support/project.ts';
 
 const SECRET = 'the secret of this test';
 /** Deno does not accept a self-signed certificate from a server. */
@@ -86,7 +86,7 @@ test('Windows: npm scripts start, the client works, and a directory has one owne
 
   // The package has the lock only in a chunk that also loads LMDB.
   await project.run(
-    `'${ROOT}/node_modules/.bin/rolldown' '${ROOT}/packages/storage/dist/data-dir/data-dir-lock.js' --platform node --file data-dir-lock.js`,
+    `'${ROOT}/node_modules/.bin/rolldown' '${ROOT}/packages/storage/src/data-dir/data-dir-lock.ts' --platform node --file data-dir-lock.js`,
   );
   project.write(
     'lock.js',

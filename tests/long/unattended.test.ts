@@ -22,9 +22,9 @@ import { portOf, stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import pino from 'pino';
 import { expect, test } from 'vitest';
-import { pinoElasticsearch } from '../system/support/pino-elasticsearch.js';
-import { smallDisk } from '../system/support/small-disk.js';
-import { runTool } from '../system/support/tool.js';
+import { pinoElasticsearch } from '../system/support/pino-elasticsearch.ts';
+import { smallDisk } from '../system/support/small-disk.ts';
+import { runTool } from '../system/support/tool.ts';
 
 const MIB = 2 ** 20;
 const DISK_BYTES = Number(process.env.MENDLOG_SOAK_DISK_MIB ?? 64) * MIB;

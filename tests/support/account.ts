@@ -1,8 +1,8 @@
 // Assertions for a failed command: a one-line error, and no process or port left behind.
 import { expect } from 'vitest';
-import type { Ending } from './command.js';
-import { areFree } from './ports.js';
-import { processesWith } from './processes.js';
+import type { Ending } from './command.ts';
+import { areFree } from './ports.ts';
+import { processesWith } from './processes.ts';
 
 /** Expects status 1 and a one-line error on stderr that equals or matches the given one. */
 export function expectOneSentence(ending: Ending, sentence: string | RegExp): void {

@@ -18,8 +18,8 @@ import {
 import { freePort, freePorts } from '@mendlog/node/free-ports';
 import { restoreBackup } from '@mendlog/transfer/offline';
 import { Connection } from '@mendlog/transport/connection';
-import { soon } from './eventually.js';
-import { temporaryFolder } from './temporary-folder.js';
+import { soon } from './eventually.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const HOST = '127.0.0.1';
 const START_ATTEMPTS_MAX = 5;

@@ -3,12 +3,12 @@
 import { randomUUID } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { BlockStore } from '../../packages/storage/src/engine/block-store.js';
-import type { BlockStoreOptions } from '../../packages/storage/src/engine/store-options.js';
-import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.js';
-import { withSystemPorts } from '../../packages/storage/src/store/system-ports.js';
-import { temporaryFolder } from './temporary-folder.js';
-import { kernel, secret } from './test-store.js';
+import { BlockStore } from '../../packages/storage/src/engine/block-store.ts';
+import type { BlockStoreOptions } from '../../packages/storage/src/engine/store-options.ts';
+import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.ts';
+import { withSystemPorts } from '../../packages/storage/src/store/system-ports.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+import { kernel, secret } from './test-store.ts';
 
 export class BlockDisk implements AsyncDisposable {
   readonly folder = temporaryFolder();

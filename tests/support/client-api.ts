@@ -2,10 +2,10 @@
 
 import type { Client, ClientOptions, Partition } from '@mendlog/client';
 import { expect, test, vi } from 'vitest';
-import { all, allValues } from './collect.js';
-import { countOf } from './count.js';
-import { eventually } from './eventually.js';
-import { NODE_IDS } from './firewalled-cluster.js';
+import { all, allValues } from './collect.ts';
+import { countOf } from './count.ts';
+import { eventually } from './eventually.ts';
+import { NODE_IDS } from './firewalled-cluster.ts';
 
 export type Connect = (options?: Pick<ClientOptions, 'token'>) => Client;
 

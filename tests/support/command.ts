@@ -1,7 +1,7 @@
 // The `mendlog` command as a process, with what it prints and how it ends.
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
-import { eventually } from './eventually.js';
+import { eventually } from './eventually.ts';
 
 const { INSTALLED_PACKAGE = resolve(import.meta.dirname, '../..') } = process.env;
 /** The bundle that users install. It also starts faster than the modules that it is made of. */

@@ -1,6 +1,6 @@
 // Extracts the token and the sample code from the output of `mendlog dev`.
-import type { Command } from './command.js';
-import { untilPrinted } from './command.js';
+import type { Command } from './command.ts';
+import { untilPrinted } from './command.ts';
 
 /** Resolves when the cluster is up. */
 export async function shownBy(dev: Command): Promise<{ token: string; program: string; shell: string }> {

@@ -1,6 +1,6 @@
 // Fake timers for tests of code that uses `systemRuntime`, which captures the real timers when it loads.
 import { vi } from 'vitest';
-import type { systemRuntime } from '../../packages/transport/src/system-runtime.js';
+import type { systemRuntime } from '../../packages/transport/src/system-runtime.ts';
 
 type Config = Parameters<typeof vi.useFakeTimers>[0];
 

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { createNode, type MendlogNode } from '@mendlog/embedded';
 import { createGateway, type Gateway } from '@mendlog/node';
 import { Link, LinkGate, type LinkMode } from '@mendlog/testing/link';
-import { type Command, mendlog, untilPrinted } from './command.js';
-import { eventually } from './eventually.js';
-import { freeBasePort } from './ports.js';
-import { temporaryFolder } from './temporary-folder.js';
+import { type Command, mendlog, untilPrinted } from './command.ts';
+import { eventually } from './eventually.ts';
+import { freeBasePort } from './ports.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 export const NODE_IDS = ['n1', 'n2', 'n3', 'n4'];
 

@@ -1,7 +1,7 @@
 // Starts a `mendlog gateway` process in front of test nodes. It listens on the base port, and on the four ports after
 // those of the nodes.
-import { type Command, mendlog, untilPrinted } from './command.js';
-import type { Nodes } from './nodes.js';
+import { type Command, mendlog, untilPrinted } from './command.ts';
+import type { Nodes } from './nodes.ts';
 
 export const GATEWAY_OFFSETS = [0, 4, 5, 6, 7] as const;
 

@@ -10,8 +10,8 @@ import {
 } from '@mendlog/core';
 import { planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { counters, groupOf, version } from './records.js';
-import { hex, UNBOUNDED } from './store-digests.js';
+import { counters, groupOf, version } from './records.ts';
+import { hex, UNBOUNDED } from './store-digests.ts';
 
 export const START_MS = 1_798_000_000_000;
 

@@ -2,7 +2,7 @@
 // frames for them.
 import { encodeFrame, type LogRecord } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { nativeBuild } from './native-build.js';
+import { nativeBuild } from './native-build.ts';
 
 export const ARRIVAL_MS = 1_700_000_000_123;
 

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import type { Health, HintStats, Jobs, Summary } from '@mendlog/node';
 import { expect } from 'vitest';
-import { type Command, mendlog, untilPrinted } from './command.js';
-import { eventually } from './eventually.js';
+import { type Command, mendlog, untilPrinted } from './command.ts';
+import { eventually } from './eventually.ts';
 
 export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 export type NodeId = (typeof NODE_IDS)[number];

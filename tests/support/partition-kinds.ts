@@ -1,7 +1,7 @@
 // Runs one test on both kinds of partition, because what holds for an ordinary one must hold for a serial one.
 import type { Partition } from '@mendlog/client';
 import { isSerialPartition } from '@mendlog/core';
-import { eventually } from './eventually.js';
+import { eventually } from './eventually.ts';
 
 /** For `test.each`. The suffix ends the name of each partition. */
 export const PARTITION_KINDS = [

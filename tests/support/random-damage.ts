@@ -16,11 +16,11 @@ import {
   encodeCommit,
   saltInTitle,
   scanJournal,
-} from '../../packages/storage/src/engine/journal/journal-format.js';
-import { JOURNAL_FILES } from '../../packages/storage/src/engine/journal/recover-journal.js';
-import { JOURNAL_PAGE_BYTES } from '../../packages/storage/src/engine/settings/checkpoint-and-block-sizes.js';
-import { TABLE_NAMES } from '../../packages/storage/src/engine/tables/schema.js';
-import { makeLmdbFileSafe } from '../../packages/storage/src/lmdb/validate-file.js';
+} from '../../packages/storage/src/engine/journal/journal-format.ts';
+import { JOURNAL_FILES } from '../../packages/storage/src/engine/journal/recover-journal.ts';
+import { JOURNAL_PAGE_BYTES } from '../../packages/storage/src/engine/settings/checkpoint-and-block-sizes.ts';
+import { TABLE_NAMES } from '../../packages/storage/src/engine/tables/schema.ts';
+import { makeLmdbFileSafe } from '../../packages/storage/src/lmdb/validate-file.ts';
 
 const FAULTS = ['bit', 'truncate', 'zero', 'remove', 'older'] as const;
 const RECORD_FILES = ['log/data.mdb', 'log/journal-N', 'log/N.segment'];

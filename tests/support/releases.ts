@@ -6,8 +6,8 @@ import { gunzipSync } from 'node:zlib';
 import type { createClient } from '@mendlog/client';
 import type { createGateway, createNode } from '@mendlog/node';
 import { afterAll } from 'vitest';
-import type { LmdbStore } from '../../packages/storage/src/index.js';
-import { temporaryFolder } from './temporary-folder.js';
+import type { LmdbStore } from '../../packages/storage/src/index.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 export interface Release {
   readonly createClient: typeof createClient;

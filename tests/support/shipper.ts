@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { expect } from 'vitest';
-import type { Command } from './command.js';
-import { eventually } from './eventually.js';
+import type { Command } from './command.ts';
+import { eventually } from './eventually.ts';
 
 export function certificateFile(name: string): string {
   return resolve(import.meta.dirname, '../../packages/node/test/fixtures/certificates', name);

@@ -3,11 +3,11 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { BLOCK_ROWS } from '../../packages/storage/src/engine/blocks/block-rows.js';
-import { isSegmentName, segmentName } from '../../packages/storage/src/engine/blocks/segment-files.js';
-import { LmdbDatabase } from '../../packages/storage/src/engine/system/lmdb-database.js';
-import { DamagedFile } from '../../packages/storage/src/lmdb/damaged-file.js';
-import { walkRemains } from '../../packages/storage/src/lmdb/validate-pages.js';
+import { BLOCK_ROWS } from '../../packages/storage/src/engine/blocks/block-rows.ts';
+import { isSegmentName, segmentName } from '../../packages/storage/src/engine/blocks/segment-files.ts';
+import { LmdbDatabase } from '../../packages/storage/src/engine/system/lmdb-database.ts';
+import { DamagedFile } from '../../packages/storage/src/lmdb/damaged-file.ts';
+import { walkRemains } from '../../packages/storage/src/lmdb/validate-pages.ts';
 
 /** Changes a byte of a frame in the blocks of a closed store. */
 export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): void {

@@ -8,7 +8,7 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import { expectDigests, framesOf } from '@mendlog/core/conformance';
-import { kernel, tagKeyOf } from './test-store.js';
+import { kernel, tagKeyOf } from './test-store.ts';
 
 export { framesOf };
 

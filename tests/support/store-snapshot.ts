@@ -10,8 +10,8 @@ import {
   VERSION_LOWEST,
 } from '@mendlog/core';
 import { expect } from 'vitest';
-import { version } from './records.js';
-import { framesOf, hex, UNBOUNDED } from './store-digests.js';
+import { version } from './records.ts';
+import { framesOf, hex, UNBOUNDED } from './store-digests.ts';
 
 /** What may be in the store. */
 export interface SnapshotScope {

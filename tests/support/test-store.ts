@@ -1,9 +1,9 @@
 // Opens LMDB stores with the tests' kernel and secret. TestStore keeps one in a temporary directory.
 import { loadKernel, partitionKey } from '@mendlog/merkle';
-import { LmdbStore } from '../../packages/storage/src/store/lmdb-store.js';
-import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.js';
-import { copyAsCrashed } from './crash-image.js';
-import { temporaryFolder } from './temporary-folder.js';
+import { LmdbStore } from '../../packages/storage/src/store/lmdb-store.ts';
+import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.ts';
+import { copyAsCrashed } from './crash-image.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 export const kernel = loadKernel();
 export const secret = new TextEncoder().encode('a secret for tests only');

@@ -1,7 +1,7 @@
 // Clusters that require tokens, and requests to them.
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway, type Gateway, type GatewayOptions, type NodeOptions } from '@mendlog/node';
-import type { BareCluster } from './bare-cluster.js';
+import type { BareCluster } from './bare-cluster.ts';
 
 const secret = 'a secret for the tests of tokens';
 export const CLOSED: Partial<NodeOptions> = { access: 'tokens', secret };

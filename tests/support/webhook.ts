@@ -1,8 +1,8 @@
 // A local server that stands in for a chat service's incoming webhook.
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { eventually } from './eventually.js';
-import { listenLocally } from './listen.js';
+import { eventually } from './eventually.ts';
+import { listenLocally } from './listen.ts';
 
 /** The first requests get the `failures`, and only later ones are recorded. */
 export async function startWebhook(failures: (number | 'silence')[] = []) {

@@ -5,8 +5,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { backupCluster, listBackups, pruneBackups } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
-import { BUCKET, startRclone, startS3 } from '../../bench/src/targets/s3-server.js';
-import { S3Store } from '../../packages/transfer/src/stores/s3-store.js';
+import { BUCKET, startRclone, startS3 } from '../../bench/src/targets/s3-server.ts';
+import { S3Store } from '../../packages/transfer/src/stores/s3-store.ts';
 
 test.each([
   ['SeaweedFS', startS3],

@@ -23,7 +23,7 @@ let hasSockets = true;
 const connections = new Set<Socket>();
 
 beforeAll(async () => {
-  const entry = join(import.meta.dirname, '../../packages/browser/dist/index.js');
+  const entry = join(import.meta.dirname, '../../packages/browser/src/index.ts');
   await build({
     logLevel: 'error',
     configFile: false,

@@ -1,11 +1,11 @@
 // The vectors on the WASM kernel in a real Chromium, loaded as a page would load the package.
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { CASES } from '../../packages/merkle/test/vectors.js';
-import { startPageServer } from './support/page-server.js';
-import type { PageOutcome } from './support/vectors-page.js';
+import { CASES } from '../../packages/merkle/test/vectors.ts';
+import { startPageServer } from './support/page-server.ts';
+import type { PageOutcome } from './support/vectors-page.ts';
 
-const PAGE = '/tests/system/support/vectors-page.js';
+const PAGE = '/tests/system/support/vectors-page.ts';
 
 let browser: Browser;
 beforeAll(async () => {

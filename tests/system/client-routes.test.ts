@@ -4,7 +4,7 @@ import { createClient } from '@mendlog/client';
 import { testClientApi } from '@mendlog/test-support/client-api';
 import { FirewalledCluster } from '@mendlog/test-support/firewalled-cluster';
 import { afterAll, beforeAll } from 'vitest';
-import { startNginx } from './support/nginx.js';
+import { startNginx } from './support/nginx.ts';
 
 const cluster = new FirewalledCluster();
 let nginx: Awaited<ReturnType<typeof startNginx>>;

@@ -7,7 +7,7 @@ import { SEED } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
-const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
+const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/src/main.ts');
 
 test(`combined chaos: every record is scanned, found, consumed and restored (seed=${SEED})`, async () => {
   using folder = temporaryFolder();

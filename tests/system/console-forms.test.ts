@@ -11,7 +11,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
-import { expectAccessible, openPage } from './support/console.js';
+import { expectAccessible, openPage } from './support/console.ts';
 import {
   browser,
   button,
@@ -24,8 +24,8 @@ import {
   texts,
   useConsoleNode,
   write,
-} from './support/console-node.js';
-import { startNginx } from './support/nginx.js';
+} from './support/console-node.ts';
+import { startNginx } from './support/nginx.ts';
 
 const SECRET = 'a secret for the forms of the console';
 const DAY_MS = 86_400_000;

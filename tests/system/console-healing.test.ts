@@ -7,8 +7,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster, type TestCluster } from '@mendlog/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectAccessible, launchChromium, openPage } from './support/console.js';
-import { button, heading } from './support/console-node.js';
+import { expectAccessible, launchChromium, openPage } from './support/console.ts';
+import { button, heading } from './support/console-node.ts';
 
 let browser: Browser;
 beforeAll(async () => {

@@ -12,7 +12,7 @@ import {
   texts,
   useConsoleNode,
   write,
-} from './support/console-node.js';
+} from './support/console-node.ts';
 
 const LIVE = 'New records appear as they arrive.';
 

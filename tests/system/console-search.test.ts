@@ -8,7 +8,7 @@ import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { beforeAll, expect, test } from 'vitest';
-import { expectAccessible, openPage } from './support/console.js';
+import { expectAccessible, openPage } from './support/console.ts';
 import {
   browser,
   button,
@@ -24,7 +24,7 @@ import {
   texts,
   useConsoleNode,
   write,
-} from './support/console-node.js';
+} from './support/console-node.ts';
 
 const FOLLOWING = 'The latest arrival is at the top.';
 const MESSAGES = '.line .message .value';

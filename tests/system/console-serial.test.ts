@@ -9,7 +9,7 @@ import {
   open,
   useConsoleNode,
   write,
-} from './support/console-node.js';
+} from './support/console-node.ts';
 
 const NAME = 'orders@serial';
 

@@ -10,8 +10,8 @@ import { loseSegments } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectAccessible, launchChromium, openPage } from './support/console.js';
-import { button, entries, heading, texts } from './support/console-node.js';
+import { expectAccessible, launchChromium, openPage } from './support/console.ts';
+import { button, entries, heading, texts } from './support/console-node.ts';
 
 let browser: Browser;
 beforeAll(async () => {

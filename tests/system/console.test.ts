@@ -11,7 +11,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectAccessible, launchChromium, openPage } from './support/console.js';
+import { expectAccessible, launchChromium, openPage } from './support/console.ts';
 
 const TIMEOUT_MS = 120_000;
 const folder = temporaryFolder();

@@ -7,8 +7,8 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Writer } from '@mendlog/test-support/writer';
 import { describe, expect, test } from 'vitest';
-import { legendLabels, type Panel, readDashboards, substituted, type Target } from './support/dashboards.js';
-import { Prometheus, promtool, RATE_INTERVAL } from './support/prometheus.js';
+import { legendLabels, type Panel, readDashboards, substituted, type Target } from './support/dashboards.ts';
+import { Prometheus, promtool, RATE_INTERVAL } from './support/prometheus.ts';
 
 const PARTITIONS = ['app', 'auth', 'billing', 'cron', 'db', 'edge'];
 const OUTSTANDING = 16;

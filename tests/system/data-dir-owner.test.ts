@@ -7,7 +7,7 @@ import { frame, groupOf } from '@mendlog/test-support/records';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { restoreBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { DirectoryStore } from '../../packages/transfer/src/stores/directory-store.js';
+import { DirectoryStore } from '../../packages/transfer/src/stores/directory-store.ts';
 
 const SERVICE = 65_534;
 

@@ -11,8 +11,8 @@ import { numbered, portOf, stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
-import { documentedRsyslog, startRsyslog } from './support/rsyslog.js';
-import { runTool } from './support/tool.js';
+import { documentedRsyslog, startRsyslog } from './support/rsyslog.ts';
+import { runTool } from './support/tool.ts';
 
 const LINES = 200;
 const secret = 'a secret for the tests of senders';

@@ -11,8 +11,8 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { pinoElasticsearch } from './support/pino-elasticsearch.js';
-import { documentedRsyslog } from './support/rsyslog.js';
+import { pinoElasticsearch } from './support/pino-elasticsearch.ts';
+import { documentedRsyslog } from './support/rsyslog.ts';
 
 const secret = 'a secret for the tests of senders';
 const env = { MENDLOG_CLUSTER_SECRET: secret, MENDLOG_ACCESS: 'tokens' };

@@ -3,7 +3,7 @@
 import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { expect, test } from 'vitest';
-import { PNPM, Project } from './support/project.js';
+import { PNPM, Project } from './support/project.ts';
 
 const INSTALLS = 'Installing the dependencies';
 const BUILDS = 'Building the packages';

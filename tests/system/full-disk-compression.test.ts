@@ -7,7 +7,7 @@ import { loadRelease } from '@mendlog/test-support/releases';
 import { framesOf } from '@mendlog/test-support/store-digests';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { smallDisk } from './support/small-disk.js';
+import { smallDisk } from './support/small-disk.ts';
 
 const format10 = await loadRelease('4378b67');
 const LINES = 30_500;

@@ -6,7 +6,7 @@ import { codeOf } from '@mendlog/core';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { smallDisk } from './support/small-disk.js';
+import { smallDisk } from './support/small-disk.ts';
 
 const MIB = 1024 * 1024;
 const PATIENCE = { timeout: 15_000 };

@@ -16,8 +16,8 @@ import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kind
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { GatewayApi } from '../../packages/cli/src/local-cluster/gateway-api.js';
-import { type SmallDisk, smallDisk } from './support/small-disk.js';
+import { GatewayApi } from '../../packages/cli/src/local-cluster/gateway-api.ts';
+import { type SmallDisk, smallDisk } from './support/small-disk.ts';
 
 const MIB = 1024 * 1024;
 const VALUE_BYTES = 16 * 1024;

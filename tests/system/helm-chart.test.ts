@@ -3,9 +3,9 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { CHART, ofKind, render, renderText, selects, type Values } from './support/chart.js';
-import { IMAGE_USER, run } from './support/namespaces.js';
-import { runTool } from './support/tool.js';
+import { CHART, ofKind, render, renderText, selects, type Values } from './support/chart.ts';
+import { IMAGE_USER, run } from './support/namespaces.ts';
+import { runTool } from './support/tool.ts';
 
 const MINIMAL = { image: 'mendlog:test', plaintext: true };
 const BACKUP = { enabled: true, to: 's3://logs/backups' };

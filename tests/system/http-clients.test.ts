@@ -8,8 +8,8 @@ import { createNode, type NodeOptions } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { chromium } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { startNginx } from './support/nginx.js';
-import { runTool } from './support/tool.js';
+import { startNginx } from './support/nginx.ts';
+import { runTool } from './support/tool.ts';
 
 const secret = 'a secret for the tests of HTTP';
 const support = { cwd: join(import.meta.dirname, 'support') };

@@ -7,7 +7,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { chromium } from 'playwright-core';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { PNPM, Project, ROOT } from './support/project.js';
+import { PNPM, Project, ROOT } from './support/project.ts';
 
 const require = createRequire(import.meta.url);
 const RANGES: Record<string, string> = require('../../package.json').dependencies;

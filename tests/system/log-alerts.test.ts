@@ -7,7 +7,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { Prometheus } from './support/prometheus.js';
+import { Prometheus } from './support/prometheus.ts';
 
 test('log alerts: error lines fire an alert, and so does a cluster that cannot answer', async () => {
   using folder = temporaryFolder();

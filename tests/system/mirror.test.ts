@@ -19,9 +19,9 @@ import {
   type KafkaBroker,
   SCRAM_MECHANISMS,
   startKafka,
-} from '../../bench/src/targets/kafka-broker.js';
-import { BUCKET, type S3Server, startS3 } from '../../bench/src/targets/s3-server.js';
-import { inArchive, inTopic } from './support/targets.js';
+} from '../../bench/src/targets/kafka-broker.ts';
+import { BUCKET, type S3Server, startS3 } from '../../bench/src/targets/s3-server.ts';
+import { inArchive, inTopic } from './support/targets.ts';
 
 const folder = temporaryFolder();
 let kafka: KafkaBroker;

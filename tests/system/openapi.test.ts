@@ -12,7 +12,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { SEED } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runTool } from './support/tool.js';
+import { runTool } from './support/tool.ts';
 
 const CONFIG = resolve(import.meta.dirname, 'schemathesis.toml');
 const FORMATS = resolve(import.meta.dirname, 'schemathesis_formats.py');

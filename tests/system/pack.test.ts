@@ -1,6 +1,6 @@
 // Which kernel `npm run pack` includes. Needs Rust, and the native addon in the checkout.
 import { expect, test } from 'vitest';
-import { Project, ROOT } from './support/project.js';
+import { Project, ROOT } from './support/project.ts';
 
 const PACK = `node '${ROOT}/scripts/pack.mjs'`;
 const PLATFORM = `linux-${process.arch}-gnu`;

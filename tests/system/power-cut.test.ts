@@ -25,7 +25,7 @@ import { SEED, scaled } from '@mendlog/test-support/seed';
 import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { afterPowerCut, readJournal } from './support/journal.js';
+import { afterPowerCut, readJournal } from './support/journal.ts';
 
 const CUTS = scaled(60);
 const BATCHES = 400;

@@ -6,8 +6,8 @@ import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { Network } from './support/namespaces.js';
-import { Machine } from './support/systemd-machine.js';
+import { Network } from './support/namespaces.ts';
+import { Machine } from './support/systemd-machine.ts';
 
 const WEBHOOK = `node -e "http.createServer((request, response) =>
   request.on('end', () => response.end()).pipe(process.stdout)).listen(9000, '127.0.0.1')"`;

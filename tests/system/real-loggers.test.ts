@@ -13,7 +13,7 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { documentedRsyslog, startRsyslog } from './support/rsyslog.js';
+import { documentedRsyslog, startRsyslog } from './support/rsyslog.ts';
 
 /** The client abandons /export, and /pay throws an error. */
 const SCRIPT = [

@@ -1,6 +1,6 @@
 // Runs every release step except publishing. Needs the native addon and actionlint.
 import { expect, test } from 'vitest';
-import { Project, ROOT } from './support/project.js';
+import { Project, ROOT } from './support/project.ts';
 
 const LOADED_ADDONS = `node --eval "
   require('mendlog').createNode({ dataDir: 'data' }).then((node) => node.close()).then(() =>

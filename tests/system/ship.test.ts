@@ -17,7 +17,7 @@ import {
 } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runTool } from './support/tool.js';
+import { runTool } from './support/tool.ts';
 
 const folder = temporaryFolder();
 const cwd = folder.path;

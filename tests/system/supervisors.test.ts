@@ -8,8 +8,8 @@ import { untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { packedProject } from './support/packed-project.js';
-import { type Project, ROOT } from './support/project.js';
+import { packedProject } from './support/packed-project.ts';
+import { type Project, ROOT } from './support/project.ts';
 
 const PAGE = readFileSync(join(ROOT, 'docs/details/embedding.md'), 'utf8');
 const WORKER = /```js worker\.mjs\n(.*?)```/s.exec(PAGE)?.[1] ?? '';

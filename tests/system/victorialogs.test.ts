@@ -11,8 +11,8 @@ import { Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { beforeAll, expect, test } from 'vitest';
-import { inKit, install } from '../../bench/src/comparison/kits.js';
-import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
+import { inKit, install } from '../../bench/src/comparison/kits.ts';
+import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.ts';
 
 type Panel = { targets: [{ queryType: string; expr: string }] };
 type Alerts = { data: { alerts: { state: string; name: string; labels: Record<string, string> }[] } };

@@ -1,7 +1,7 @@
 // Runs the public API and CLI tests against the package installed in INSTALLED_PACKAGE. Used by
 // tests/system/installed.test.ts.
 import { join } from 'node:path';
-import { COMMON } from '../../vitest.config.js';
+import { COMMON } from '../../vitest.config.ts';
 
 const built = `${process.env.INSTALLED_PACKAGE}/dist`;
 

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Partition } from '@mendlog/client';
 import { overHttp, overWebSocket, type TrpcConnection } from '@mendlog/examples/trpc-clients';
-import { ClosedLoop } from '../load/closed-loop.js';
-import { requestEvent } from '../load/events.js';
-import { type HttpRequest, httpLoad, type Throughput } from '../load/http-load.js';
-import { type Site, TENANT_RECORDS, TENANTS, VALUE } from './site.js';
+import { ClosedLoop } from '../load/closed-loop.ts';
+import { requestEvent } from '../load/events.ts';
+import { type HttpRequest, httpLoad, type Throughput } from '../load/http-load.ts';
+import { type Site, TENANT_RECORDS, TENANTS, VALUE } from './site.ts';
 
 interface Load {
   readonly outstanding: number;
@@ -159,7 +159,7 @@ function byHttp(at: 'node' | 'gateway', partition: string, request: (site: Site)
 
 /** Baseline: a node:http server in a thread of its own that stores nothing. No REST row can be faster. */
 async function emptyServer(_: Site, { outstanding: connections, seconds }: Load): Promise<Throughput> {
-  const worker = new Worker(new URL('./empty-server.js', import.meta.url));
+  const worker = new Worker(new URL('./empty-server.ts', import.meta.url));
   try {
     const [port] = await once(worker, 'message');
     return await httpLoad(`http://127.0.0.1:${port}`, { request: restWrite, connections, seconds });

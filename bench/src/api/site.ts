@@ -1,10 +1,10 @@
 /** Three nodes, a gateway and a client of one built checkout, with records to read. */
 
 import type { Client } from '@mendlog/client';
-import { importClient } from '../cluster/checkout.js';
-import type { Run } from '../harness/run.js';
-import { writeInBatches } from '../load/bulk-writes.js';
-import { requestEvent } from '../load/events.js';
+import { importMendlog } from '../cluster/checkout.ts';
+import type { Run } from '../harness/run.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
+import { requestEvent } from '../load/events.ts';
 
 export const VALUE = 'v'.repeat(256);
 /** The number of small partitions, named `tenant-1` and so on, and the records in each. */
@@ -27,7 +27,7 @@ export interface Site extends AsyncDisposable {
 }
 
 export async function startSite(run: Run, checkout: string, profiles?: string): Promise<Site> {
-  const { createClient } = await importClient(checkout);
+  const { createClient } = await importMendlog(checkout);
   const nodes = await run.startNodes({ checkout, profiles });
   const gatewayUrl = await nodes.startGateway();
   const client = createClient({ nodes: nodes.urls });

@@ -1,17 +1,15 @@
-/**
- * Where a built checkout keeps the programs that a cluster runs. These paths and their arguments must stay the
- * same, because a comparison starts them in checkouts of other commits.
- */
+/** The benchmarks measure the package that a checkout has built, as its users would run it. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 export const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
-export const NODE_PROCESS = 'bench/dist/cluster/node-process.js';
-export const GATEWAY_PROCESS = 'bench/dist/cluster/gateway-process.js';
-export const WRITER_PROCESS = 'bench/dist/cluster/writer-process.js';
+export const NODE_PROCESS = resolve(import.meta.dirname, 'node-process.ts');
+export const PACKAGE_ENTRY = 'dist/index.js';
 
-export function importClient(checkout: string): Promise<typeof import('@mendlog/client')> {
-  return import(pathToFileURL(resolve(checkout, 'packages/client/dist/index.js')).href);
+export type Mendlog = typeof import('@mendlog/client') & typeof import('@mendlog/node');
+
+export function importMendlog(checkout = THIS_CHECKOUT): Promise<Mendlog> {
+  return import(pathToFileURL(resolve(checkout, PACKAGE_ENTRY)).href);
 }
 
 /** The checkouts to measure by their column headings: this one, and the one of `--beside` if any. */

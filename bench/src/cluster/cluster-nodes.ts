@@ -10,8 +10,8 @@ import { preferenceList } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
 import { freePorts } from '@mendlog/node/free-ports';
 import { Child } from '@mendlog/testing/child';
-import { GATEWAY_PROCESS, NODE_PROCESS, THIS_CHECKOUT } from './checkout.js';
-import { seesItsPeers } from './gauges.js';
+import { NODE_PROCESS, THIS_CHECKOUT } from './checkout.ts';
+import { seesItsPeers } from './gauges.ts';
 
 const REPLICATION = 3;
 const HOST = '127.0.0.1';
@@ -46,11 +46,6 @@ export class ClusterNodes implements AsyncDisposable {
   #founders: Readonly<Record<string, string>> = {};
   readonly #running = new Map<string, Child>();
   readonly #exits: Promise<void>[] = [];
-
-  /** The entry point for `--beside` in other checkouts. Suites use `Run.startNodes`. */
-  static start(options: ClusterNodesOptions): Promise<ClusterNodes> {
-    return new ClusterNodes(options).start();
-  }
 
   constructor(options: ClusterNodesOptions) {
     this.#options = options;
@@ -111,7 +106,7 @@ export class ClusterNodes implements AsyncDisposable {
       ...(id in peers ? { peers } : { join: Object.values(peers) }),
       ...this.#options.node,
     };
-    const failure = await this.#fork(id, join(checkout ?? THIS_CHECKOUT, NODE_PROCESS), options);
+    const failure = await this.#fork(id, NODE_PROCESS, { options, checkout });
     if (failure !== '') throw new Error(`${id} did not start: ${failure}`);
   }
 
@@ -123,8 +118,9 @@ export class ClusterNodes implements AsyncDisposable {
 
   /** Resolves to the gateway's URL. */
   startGateway(): Promise<string> {
-    const program = join(this.#options.checkout ?? THIS_CHECKOUT, GATEWAY_PROCESS);
-    return this.#fork(GATEWAY, program, { listen: [`${HOST}:0`], nodes: this.#urlOf });
+    const program = join(import.meta.dirname, 'gateway-process.ts');
+    const options = { listen: [`${HOST}:0`], nodes: this.#urlOf };
+    return this.#fork(GATEWAY, program, { options, checkout: this.#options.checkout });
   }
 
   async untilConnected(): Promise<void> {
@@ -168,10 +164,14 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   /** Resolves to the first message of the process. */
-  async #fork(id: string, program: string, options: object): Promise<string> {
+  async #fork(
+    id: string,
+    program: string,
+    { options, checkout = THIS_CHECKOUT }: { options: object; checkout: string | undefined },
+  ): Promise<string> {
     const { profiles, onLost, signal } = this.#options;
     signal.throwIfAborted();
-    const forked = fork(program, [JSON.stringify(options)], {
+    const forked = fork(program, [JSON.stringify(options), checkout], {
       detached: true,
       execArgv:
         profiles === undefined

@@ -1,4 +1,4 @@
-/** A consumer process: `consumer-process.js URL...`. Reports the versions that it handles, and exits with its parent. */
+/** A consumer process: `consumer-process.ts URL...`. Reports the versions that it handles, and exits with its parent. */
 import { createClient } from '@mendlog/client';
 
 process.once('disconnect', () => process.exit());

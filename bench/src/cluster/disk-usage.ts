@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { sum } from '../harness/statistics.js';
+import { sum } from '../harness/statistics.ts';
 
 /** The allocated blocks of a directory tree, like `du`. Files may disappear meanwhile. */
 export function diskMegabytes(folder: string): number {

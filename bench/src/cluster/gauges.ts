@@ -1,6 +1,6 @@
 /** Reads the metrics of running nodes. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { sum } from '../harness/statistics.js';
+import { sum } from '../harness/statistics.ts';
 
 const BACKLOG = ['mendlog_index_lag_bytes', 'mendlog_write_queue_bytes', 'hints_pending'] as const;
 const POLL_MS = 200;

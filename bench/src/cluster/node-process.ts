@@ -1,10 +1,11 @@
 /**
- * A node process: `node-process.js OPTIONS`, with the options of createNode as JSON.
+ * A node process: `node-process.ts OPTIONS [CHECKOUT]`, with the options of createNode as JSON.
  * Reports readiness or its startup error, and exits on SIGTERM or when the parent disconnects.
  */
-import { toMendlogError } from '@mendlog/core';
-import { createNode, letHeapGrow, type NodeOptions } from '@mendlog/node';
+import type { NodeOptions } from '@mendlog/node';
+import { importMendlog } from './checkout.ts';
 
+const { createNode, letHeapGrow } = await importMendlog(process.argv[3]);
 const options: NodeOptions = JSON.parse(process.argv[2] ?? '{}');
 const stopped = new Promise<void>((resolve) => {
   process.once('SIGTERM', resolve);
@@ -18,7 +19,7 @@ try {
   process.send?.('');
   await stopped;
 } catch (thrown) {
-  process.send?.(toMendlogError(thrown).message);
+  process.send?.(Error.isError(thrown) ? thrown.message : String(thrown));
   process.exitCode = 1;
 }
 if (process.connected) process.disconnect?.();

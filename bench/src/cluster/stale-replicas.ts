@@ -10,7 +10,7 @@ import {
   packItems,
   preferenceList,
 } from '@mendlog/core';
-import { PeerStores } from './peer-stores.js';
+import { PeerStores } from './peer-stores.ts';
 
 /** Above the counters of everything that the benchmark has put before. */
 const COUNTER_FIRST = 1_000_000;

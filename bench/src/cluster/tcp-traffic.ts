@@ -3,7 +3,7 @@
  * counters of a process would not do, because they include its reads of files.
  */
 import { execFileSync } from 'node:child_process';
-import { sum } from '../harness/statistics.js';
+import { sum } from '../harness/statistics.ts';
 
 /** A connection takes its counters with it when it closes, so they are sampled this often. */
 const SAMPLE_MS = 250;

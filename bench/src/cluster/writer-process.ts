@@ -1,17 +1,20 @@
 /**
- * A writer process: `writer-process.js LOAD`, with a WriterLoad as JSON. Runs a closed
+ * A writer process: `writer-process.ts LOAD CHECKOUT`, with a WriterLoad as JSON. Runs a closed
  * loop, reports its calls to writer-processes.ts, and exits on SIGTERM or when the parent disconnects.
  */
-import { ClosedLoop } from '../load/closed-loop.js';
-import { LoadClients } from '../load/load-clients.js';
-import { modeNamed } from '../load/modes.js';
-import type { WriterLoad, WriterReport } from './writer-processes.js';
+import { ClosedLoop } from '../load/closed-loop.ts';
+import { LoadClients } from '../load/load-clients.ts';
+import { modeNamed } from '../load/modes.ts';
+import { importMendlog } from './checkout.ts';
+import type { WriterLoad, WriterReport } from './writer-processes.ts';
 
 const REPORT_MS = 50;
 
 process.once('disconnect', () => process.exit());
 const load: WriterLoad = JSON.parse(process.argv[2] ?? '{}');
-const call = await modeNamed(load.mode).begin(new LoadClients(load.urls, load));
+const call = await modeNamed(load.mode).begin(
+  new LoadClients(await importMendlog(process.argv[3]), load.urls, load),
+);
 
 const latenciesMs: number[] = [];
 const loop = new ClosedLoop(call, load.outstanding, load.turn);

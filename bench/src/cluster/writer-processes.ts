@@ -7,9 +7,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { Child } from '@mendlog/testing/child';
-import type { Run } from '../harness/run.js';
-import type { TimeSlot } from '../load/time-slots.js';
-import { THIS_CHECKOUT, WRITER_PROCESS } from './checkout.js';
+import type { Run } from '../harness/run.ts';
+import type { TimeSlot } from '../load/time-slots.ts';
+import { THIS_CHECKOUT } from './checkout.ts';
 
 export interface WriterLoad {
   readonly urls: readonly string[];
@@ -18,7 +18,7 @@ export interface WriterLoad {
   readonly outstanding: number;
   readonly partitions: number;
   readonly clients: number;
-  /** The time slot for the calls. The writer processes of other checkouts know it by this name. */
+  /** The time slot for the calls. */
   readonly turn?: TimeSlot | undefined;
 }
 
@@ -44,7 +44,7 @@ export class WriterProcesses implements AsyncDisposable {
     this.#children = Array.from({ length: count }, (_, i) => {
       const share: WriterLoad = { ...load, outstanding: Math.floor((load.outstanding + i) / count) };
       // Detached, so that Ctrl-C reaches only the benchmark.
-      const child = fork(join(checkout, WRITER_PROCESS), [JSON.stringify(share)], {
+      const child = fork(join(import.meta.dirname, 'writer-process.ts'), [JSON.stringify(share), checkout], {
         detached: true,
         serialization: 'advanced',
       });

@@ -1,13 +1,13 @@
-/** A Node.js client as a process: `client-process.js SYSTEM TARGET`. client.ts is the other side. */
+/** A Node.js client as a process: `client-process.ts SYSTEM TARGET`. client.ts is the other side. */
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LatencyHistogram } from '@mendlog/node/latency-histogram';
-import { ClosedLoop } from '../load/closed-loop.js';
-import { OpenLoop } from '../load/open-loop.js';
-import type { Order } from './client.js';
-import type { Counted } from './results.js';
-import type { Target, Write } from './system.js';
-import { SYSTEMS } from './systems/all.js';
+import { ClosedLoop } from '../load/closed-loop.ts';
+import { OpenLoop } from '../load/open-loop.ts';
+import type { Order } from './client.ts';
+import type { Counted } from './results.ts';
+import type { Target, Write } from './system.ts';
+import { SYSTEMS } from './systems/all.ts';
 
 const target: Target = JSON.parse(process.argv[3] ?? '{}');
 const drivers = SYSTEMS.flatMap((system) => [system, system.conditional]);

@@ -5,12 +5,12 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { inKit } from './kits.js';
-import type { Processes } from './processes.js';
-import type { Counted, Load } from './results.js';
-import type { Client, Target } from './system.js';
+import { inKit } from './kits.ts';
+import type { Processes } from './processes.ts';
+import type { Counted, Load } from './results.ts';
+import type { Client, Target } from './system.ts';
 
-const CLIENT_PROCESS = fileURLToPath(new URL('./client-process.js', import.meta.url));
+const CLIENT_PROCESS = fileURLToPath(new URL('./client-process.ts', import.meta.url));
 const LATE_MS_MAX = 120_000;
 
 export interface Order {

@@ -1,6 +1,6 @@
 /** Medians of the rounds, and which system leads by them. */
-import { type Spread, spreadOf } from '../harness/statistics.js';
-import { OURS, type Round, type Row } from './results.js';
+import { type Spread, spreadOf } from '../harness/statistics.ts';
+import { OURS, type Round, type Row } from './results.ts';
 
 export type Figure = 'perSecond' | 'p50Ms' | 'p99Ms';
 

@@ -1,5 +1,5 @@
-/** The reference server of Durable Streams as a process: `durable-streams-process.js OPTIONS`. */
-import { fromNpm } from './kits.js';
+/** The reference server of Durable Streams as a process: `durable-streams-process.ts OPTIONS`. */
+import { fromNpm } from './kits.ts';
 
 interface Server {
   DurableStreamTestServer: new (options: object) => { start(): Promise<unknown> };

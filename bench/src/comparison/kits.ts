@@ -9,7 +9,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeF
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { hasProgram } from '../harness/requirements.js';
+import { hasProgram } from '../harness/requirements.ts';
 
 const SOURCES = join(import.meta.dirname, '../../comparison');
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mendlog-peers');

@@ -1,11 +1,11 @@
 /** The parts of docs/comparison.md that come from a run. Each stands between `<!-- name -->` and `<!-- /name -->`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { THIS_CHECKOUT } from '../cluster/checkout.js';
-import { formatTable } from '../harness/table.js';
-import { plot } from './plot.js';
-import type { Results } from './results.js';
-import { summaryTable } from './tables.js';
+import { THIS_CHECKOUT } from '../cluster/checkout.ts';
+import { formatTable } from '../harness/table.ts';
+import { plot } from './plot.ts';
+import type { Results } from './results.ts';
+import { summaryTable } from './tables.ts';
 
 export function writePage(results: Results): void {
   if (!Array.isArray(results.rows)) throw new Error('--publish takes a result file that --json has written');

@@ -1,9 +1,9 @@
 /** Throughput against latency as SVG, p50 beside p99, on logarithmic axes. A line joins the closed loops of a client. */
 
-import { rounded } from '../harness/table.js';
-import { spreadOfRounds } from './compare.js';
-import { OURS, type Row } from './results.js';
-import { roundRobin } from './system.js';
+import { rounded } from '../harness/table.ts';
+import { spreadOfRounds } from './compare.ts';
+import { OURS, type Row } from './results.ts';
+import { roundRobin } from './system.ts';
 
 /** The colour-blind-safe palette of Okabe and Ito. */
 const COLOURS = ['#000000', '#0072b2', '#009e73', '#d55e00', '#cc79a7', '#e69f00'];

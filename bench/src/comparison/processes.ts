@@ -4,7 +4,7 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { processSeconds } from '../cluster/process-usage.js';
+import { processSeconds } from '../cluster/process-usage.ts';
 
 const OUTPUT_CHARACTERS_MAX = 3000;
 const START_TIMEOUT_MS = 180_000;

@@ -1,5 +1,5 @@
 /** What a run writes as JSON. */
-import type { AccessPath } from './system.js';
+import type { AccessPath } from './system.ts';
 
 export const OURS = 'Mendlog';
 

@@ -3,13 +3,13 @@
  * any runs the next, so that compared figures come from the same minute.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { machineSeconds } from '../cluster/process-usage.js';
-import type { Run } from '../harness/run.js';
-import { type Measure, startClient } from './client.js';
-import { Processes } from './processes.js';
-import type { Load, Round, Row } from './results.js';
-import type { AccessPath, System } from './system.js';
-import { progressLine } from './tables.js';
+import { machineSeconds } from '../cluster/process-usage.ts';
+import type { Run } from '../harness/run.ts';
+import { type Measure, startClient } from './client.ts';
+import { Processes } from './processes.ts';
+import type { Load, Round, Row } from './results.ts';
+import type { AccessPath, System } from './system.ts';
+import { progressLine } from './tables.ts';
 
 const VALUE_BYTES = 256;
 const SETTLING_MS = 600;

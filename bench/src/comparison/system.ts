@@ -1,7 +1,7 @@
 /** The interface of a measured system. To add one, add a file to systems/. */
-import type { Run } from '../harness/run.js';
-import type { Kit } from './kits.js';
-import type { Processes } from './processes.js';
+import type { Run } from '../harness/run.ts';
+import type { Kit } from './kits.ts';
+import type { Processes } from './processes.ts';
 
 export const HOST = '127.0.0.1';
 

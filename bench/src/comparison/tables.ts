@@ -1,5 +1,5 @@
 /** The results of the comparison as Markdown, for the terminal and for docs/comparison.md. */
-import { sum } from '../harness/statistics.js';
+import { sum } from '../harness/statistics.ts';
 import {
   type Cell,
   fixed,
@@ -8,9 +8,9 @@ import {
   NOTHING_MEASURED,
   rounded,
   type Row as TableRow,
-} from '../harness/table.js';
-import { type Figure, leadsOfOthers, spreadOfRounds } from './compare.js';
-import type { Load, Round, Row } from './results.js';
+} from '../harness/table.ts';
+import { type Figure, leadsOfOthers, spreadOfRounds } from './compare.ts';
+import type { Load, Round, Row } from './results.ts';
 
 const HEADINGS: Record<Figure, string> = { perSecond: 'writes a second', p50Ms: 'p50 ms', p99Ms: 'p99 ms' };
 

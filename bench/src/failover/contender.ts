@@ -1,5 +1,5 @@
 /** A system in the failover suite. */
-import type { Site, System, Write } from '../comparison/system.js';
+import type { Site, System, Write } from '../comparison/system.ts';
 
 export const WRITE_INTERVAL_MS = 10;
 export const VALUE_BYTES = 256;

@@ -3,13 +3,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FailingDisk } from '@mendlog/testing/failing-disk';
-import { Processes } from '../comparison/processes.js';
-import { roundRobin } from '../comparison/system.js';
-import type { Run } from '../harness/run.js';
-import type { Contender } from './contender.js';
-import { PauseWatch } from './pause-watch.js';
+import { Processes } from '../comparison/processes.ts';
+import { roundRobin } from '../comparison/system.ts';
+import type { Run } from '../harness/run.ts';
+import type { Contender } from './contender.ts';
+import { PauseWatch } from './pause-watch.ts';
 
-const WRITER_PROCESS = fileURLToPath(new URL('./writer-process.js', import.meta.url));
+const WRITER_PROCESS = fileURLToPath(new URL('./writer-process.ts', import.meta.url));
 const WARM_UP_WRITES = 100;
 const POLL_MS = 50;
 

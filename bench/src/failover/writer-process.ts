@@ -1,9 +1,9 @@
 /**
- * `writer-process.js SYSTEM ADDRESS...` writes at a fixed rate, and prints a dot for each acknowledgement. No write
+ * `writer-process.ts SYSTEM ADDRESS...` writes at a fixed rate, and prints a dot for each acknowledgement. No write
  * waits for another, so the next one serves as the retry of one that fails or hangs.
  */
-import { WRITE_INTERVAL_MS } from './contender.js';
-import { CONTENDERS } from './systems/all.js';
+import { WRITE_INTERVAL_MS } from './contender.ts';
+import { CONTENDERS } from './systems/all.ts';
 
 const [id, ...addresses] = process.argv.slice(2);
 const write = await CONTENDERS.find(({ system }) => system.id === id)?.connect(addresses);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { Child } from '@mendlog/testing/child';
-import type { Run } from '../harness/run.js';
+import type { Run } from '../harness/run.ts';
 import {
   AT,
   BATCH_BYTES_MAX,
@@ -13,7 +13,7 @@ import {
   frameEndsOf,
   HOST,
   PAGE_BYTES,
-} from './bulk-batch.js';
+} from './bulk-batch.ts';
 
 const FRAME_HEADER_BYTES = 43;
 
@@ -71,7 +71,7 @@ async function startReplicas(run: Run): Promise<Socket> {
   const start = (role: string, port: number): Child => {
     const args = [role, run.folder(), `${port}`];
     // Detached, so that Ctrl-C reaches only the benchmark.
-    const child = new Child(fork(join(import.meta.dirname, 'bulk-process.js'), args, { detached: true }));
+    const child = new Child(fork(join(import.meta.dirname, 'bulk-process.ts'), args, { detached: true }));
     return run
       .own(child)
       .onLost((ending) => run.stopping.abort(new Error(`the bare ${role} exited ${ending}`)));

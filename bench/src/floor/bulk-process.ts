@@ -1,5 +1,5 @@
 /**
- * `bulk-process.js coordinator|peer FOLDER PORT`: a replica of the bare program for bulk appends. For each batch, the
+ * `bulk-process.ts coordinator|peer FOLDER PORT`: a replica of the bare program for bulk appends. For each batch, the
  * coordinator asks one peer for its counter, assigns versions, and responds once two of three replicas have flushed.
  * There are no retries or timeouts.
  *
@@ -7,8 +7,8 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { AT, BATCH_BYTES_MAX, FRAME_FORMAT, frameEndsOf, HOST, PAGE_BYTES } from './bulk-batch.js';
-import { type BatchHandler, openBulkStore } from './bulk-store.js';
+import { AT, BATCH_BYTES_MAX, FRAME_FORMAT, frameEndsOf, HOST, PAGE_BYTES } from './bulk-batch.ts';
+import { type BatchHandler, openBulkStore } from './bulk-store.ts';
 
 /** The batches by which the third replica may lag. */
 const LAG_MAX = 4;

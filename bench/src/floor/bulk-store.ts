@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { TAG_BYTES } from '@mendlog/core';
 import { loadCrc32, loadKernel } from '@mendlog/merkle';
-import { AT, BATCH_BYTES_MAX, BATCH_RECORDS_MAX, frameEndsOf } from './bulk-batch.js';
+import { AT, BATCH_BYTES_MAX, BATCH_RECORDS_MAX, frameEndsOf } from './bulk-batch.ts';
 
 /** `release` is called once the batch's buffer may be reused. */
 export type BatchHandler = (batch: Buffer, release: () => void) => Promise<void>;

@@ -4,12 +4,12 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Child } from '@mendlog/testing/child';
-import { importClient } from '../cluster/checkout.js';
-import { metricSum } from '../cluster/gauges.js';
-import { StaleReplicas } from '../cluster/stale-replicas.js';
-import type { Run } from '../harness/run.js';
-import { startBulkFloor } from './bulk-client.js';
-import { dialFloor } from './floor-calls.js';
+import { importMendlog } from '../cluster/checkout.ts';
+import { metricSum } from '../cluster/gauges.ts';
+import { StaleReplicas } from '../cluster/stale-replicas.ts';
+import type { Run } from '../harness/run.ts';
+import { startBulkFloor } from './bulk-client.ts';
+import { dialFloor } from './floor-calls.ts';
 
 export type SingleCall = 'get' | 'repair' | 'append';
 
@@ -29,7 +29,7 @@ const KEYS = 4096;
 
 export async function startFloor(run: Run): Promise<Contender> {
   const start = async (peers: readonly string[] = []): Promise<string> => {
-    const child = fork(join(import.meta.dirname, 'floor-process.js'), [
+    const child = fork(join(import.meta.dirname, 'floor-process.ts'), [
       join(run.folder(), 'journal'),
       ...peers,
     ]);
@@ -50,7 +50,7 @@ export async function startFloor(run: Run): Promise<Contender> {
 }
 
 export async function startCluster(run: Run, checkout: string, profiles?: string): Promise<Contender> {
-  const { createClient, bytesCodec } = await importClient(checkout);
+  const { createClient, bytesCodec } = await importMendlog(checkout);
   // Anti-entropy is off, so that it repairs nothing first.
   const nodes = await run.startNodes({ checkout, profiles, node: { reconciliation: { intervalMs: 0 } } });
   const [client, value] = [run.own(createClient({ nodes: nodes.urls })), Buffer.alloc(256, 'mendlog ')];

@@ -1,10 +1,10 @@
-/** `floor-process.js FILE [PEER_URL...]`: a bare program that makes the same network hops and flushes as a node. */
+/** `floor-process.ts FILE [PEER_URL...]`: a bare program that makes the same network hops and flushes as a node. */
 import { constants, openSync, write, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { WebSocketServer } from 'ws';
-import { dialFloor, FLOOR_CALLS, type FloorCall } from './floor-calls.js';
+import { dialFloor, FLOOR_CALLS, type FloorCall } from './floor-calls.ts';
 
 const PAGE = Buffer.alloc(4096, 1);
 const PAGES = 256;

@@ -1,7 +1,7 @@
 /** The kinds of flags that suites declare. A declaration gives both the help text and the validation. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { NODE_PROCESS } from '../cluster/checkout.js';
+import { PACKAGE_ENTRY } from '../cluster/checkout.ts';
 
 export interface Kind<Value> {
   /** Stands for the value in the help. */
@@ -114,7 +114,7 @@ export const FILE: Kind<string> = {
 export const CHECKOUT: Kind<string> = {
   placeholder: 'CHECKOUT',
   expected: 'a checkout in which npm run build has run',
-  parse: (text) => (existsSync(resolve(text, NODE_PROCESS)) ? resolve(text) : undefined),
+  parse: (text) => (existsSync(resolve(text, PACKAGE_ENTRY)) ? resolve(text) : undefined),
 };
 
 export const PATTERN: Kind<RegExp> = {

@@ -1,5 +1,5 @@
-import { median, quantile } from './statistics.js';
-import type { Row } from './table.js';
+import { median, quantile } from './statistics.ts';
+import type { Row } from './table.ts';
 
 /** A row for latencies that were recorded beside other work, where tinybench cannot drive the calls. */
 export function latencyRow(labels: Row['labels'], latenciesMs: readonly number[]): Row {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ClusterNodes, type ClusterNodesOptions } from '../cluster/cluster-nodes.js';
+import { ClusterNodes, type ClusterNodesOptions } from '../cluster/cluster-nodes.ts';
 
 const SMOKE_PAUSE_MS_MAX = 200;
 const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const;

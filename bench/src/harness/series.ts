@@ -1,6 +1,6 @@
 /** Collects one figure per round for each measurement and contender, and compares the first two contenders. */
-import { spreadOf } from './statistics.js';
-import type { Row } from './table.js';
+import { spreadOf } from './statistics.ts';
+import type { Row } from './table.ts';
 
 export class Series {
   readonly #contenders: readonly string[];

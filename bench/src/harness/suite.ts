@@ -1,8 +1,8 @@
 /** A suite is a set of flags and a measurement. The option `warmUp` is the flag `--warm-up`. */
 import { parseArgs } from 'node:util';
 import { messageOf } from '@mendlog/core';
-import { type Flag, toggle } from './flags.js';
-import type { Run } from './run.js';
+import { type Flag, toggle } from './flags.ts';
+import type { Run } from './run.ts';
 
 export interface Suite {
   readonly help: string;

@@ -3,7 +3,7 @@
  *
  * A row states how many samples stand behind it. Without any, the table says so instead of printing zeros.
  */
-import type { Spread } from './statistics.js';
+import type { Spread } from './statistics.ts';
 
 export const NOTHING_MEASURED = 'nothing measured';
 

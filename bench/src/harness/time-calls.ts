@@ -3,9 +3,9 @@
  * all of them, and their samples are pooled. A first round warms up the JIT and is discarded.
  */
 import { Bench } from 'tinybench';
-import type { Run } from './run.js';
-import { median, quantile, sum } from './statistics.js';
-import type { Row } from './table.js';
+import type { Run } from './run.ts';
+import { median, quantile, sum } from './statistics.ts';
+import type { Row } from './table.ts';
 
 const ROUNDS = 3;
 

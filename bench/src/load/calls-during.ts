@@ -1,5 +1,5 @@
 /** Foreground load at a fixed rate, for other measurements. */
-import { atFixedRate } from './fixed-rate.js';
+import { atFixedRate } from './fixed-rate.ts';
 
 /** Makes calls until `work` ends. Resolves to the latencies of those that succeed, and the number of the others. */
 export async function callsDuring(

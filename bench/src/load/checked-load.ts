@@ -1,8 +1,8 @@
 /** Appends, overwrites and reads at a fixed rate, and checks the results. Each key has one call in flight at most. */
 import { bytesCodec, type Client, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
-import { quantile } from '../harness/statistics.js';
-import { atFixedRate } from './fixed-rate.js';
+import { quantile } from '../harness/statistics.ts';
+import { atFixedRate } from './fixed-rate.ts';
 
 const TICK_MS = 5;
 const KEYS = 256;

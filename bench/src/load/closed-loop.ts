@@ -5,8 +5,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { toMendlogError } from '@mendlog/core';
 import { LatencyHistogram } from '@mendlog/node/latency-histogram';
-import type { Call } from './modes.js';
-import { type TimeSlot, untilSlotMs } from './time-slots.js';
+import type { Call } from './modes.ts';
+import { type TimeSlot, untilSlotMs } from './time-slots.ts';
 
 /** Pause after a failed call, so that a dead cluster is not flooded with requests. */
 const PAUSE_AFTER_ERROR_MS = 20;

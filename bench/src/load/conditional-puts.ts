@@ -1,12 +1,12 @@
 /** Measures conditional puts beside plain ones, and writers that `modify` one key. */
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
-import { randomValues } from '../comparison/random-values.js';
-import { partitionNames } from '../comparison/system.js';
-import type { Run } from '../harness/run.js';
-import { Series } from '../harness/series.js';
-import { sum } from '../harness/statistics.js';
-import { formatCell, type Row } from '../harness/table.js';
-import { type Update, updateOwnKeys } from './own-keys.js';
+import { randomValues } from '../comparison/random-values.ts';
+import { partitionNames } from '../comparison/system.ts';
+import type { Run } from '../harness/run.ts';
+import { Series } from '../harness/series.ts';
+import { sum } from '../harness/statistics.ts';
+import { formatCell, type Row } from '../harness/table.ts';
+import { type Update, updateOwnKeys } from './own-keys.ts';
 
 const VALUE_BYTES = 256;
 const PARTITION_COUNTS = [1, 100];

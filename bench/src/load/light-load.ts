@@ -1,7 +1,7 @@
 /** Foreground load for other measurements: sequential appends with a pause between them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Partition } from '@mendlog/client';
-import { timed } from '../harness/statistics.js';
+import { timed } from '../harness/statistics.ts';
 
 const VALUE = 'v'.repeat(256);
 const PAUSE_MS = 12;

@@ -1,6 +1,7 @@
 /** The clients of one process, with the partitions and the value that a mode uses. */
 import { randomBytes } from 'node:crypto';
-import { bytesCodec, type Client, createClient, type Partition } from '@mendlog/client';
+import type { Client, Partition } from '@mendlog/client';
+import type { Mendlog } from '../cluster/checkout.ts';
 
 export const VALUE_BYTES = 256;
 
@@ -9,7 +10,11 @@ export class LoadClients implements AsyncDisposable {
   readonly value: Uint8Array = randomBytes(VALUE_BYTES);
   readonly #clients: readonly Client[];
 
-  constructor(nodes: readonly string[], counts: { readonly clients: number; readonly partitions: number }) {
+  constructor(
+    { bytesCodec, createClient }: Mendlog,
+    nodes: readonly string[],
+    counts: { readonly clients: number; readonly partitions: number },
+  ) {
     this.#clients = Array.from({ length: counts.clients }, () =>
       createClient({ nodes, consistency: 'QUORUM' }),
     );

@@ -1,16 +1,18 @@
 /** Measures throughput, latency and CPU use at one concurrency level, on a fresh cluster. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClientProfile } from '../cluster/client-profile.js';
-import { backlogOf, type Gauges } from '../cluster/gauges.js';
-import { WriterProcesses } from '../cluster/writer-processes.js';
-import type { Run } from '../harness/run.js';
-import { ClosedLoop } from './closed-loop.js';
-import { LoadClients } from './load-clients.js';
-import { type Loop, type LoopContext, type LoopResult, measureLoop } from './measure-loop.js';
-import { type Call, modeNamed } from './modes.js';
-import { OpenLoop } from './open-loop.js';
-import type { TimeSlot } from './time-slots.js';
+import { importMendlog } from '../cluster/checkout.ts';
+import { ClientProfile } from '../cluster/client-profile.ts';
+import { backlogOf, type Gauges } from '../cluster/gauges.ts';
+import { WriterProcesses } from '../cluster/writer-processes.ts';
+import type { Run } from '../harness/run.ts';
+import { ClosedLoop } from './closed-loop.ts';
+import { LoadClients } from './load-clients.ts';
+import { type Loop, type LoopContext, type LoopResult, measureLoop } from './measure-loop.ts';
+import { type Call, modeNamed } from './modes.ts';
+import { OpenLoop } from './open-loop.ts';
+import type { TimeSlot } from './time-slots.ts';
 
 /** Calls per second, or a multiple of the closed loop's throughput. */
 export type Rate = { readonly callsPerSecond: number } | { readonly timesPeak: number };
@@ -68,7 +70,7 @@ export async function measureLevel(run: Run, options: LevelOptions): Promise<Lev
     await writers.started();
     return { outstanding, ...(await measureClosed(writers, urls, context)), offered: undefined };
   }
-  await using target = new LoadClients(urls, options);
+  await using target = new LoadClients(await importMendlog(), urls, options);
   const call = await modeNamed(mode).begin(target);
   const profile = profiles === undefined ? undefined : new ClientProfile();
   await profile?.start();

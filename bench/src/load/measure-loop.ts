@@ -1,10 +1,10 @@
 /** Measures a closed or open loop: a warm-up, then windows of throughput and CPU use. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LatencyHistogram } from '@mendlog/node/latency-histogram';
-import { machineSeconds, processSeconds } from '../cluster/process-usage.js';
-import type { Run } from '../harness/run.js';
-import { formatCell, NOTHING_MEASURED } from '../harness/table.js';
-import { type TimeSlot, untilWindowMs, windowsInSlots } from './time-slots.js';
+import { machineSeconds, processSeconds } from '../cluster/process-usage.ts';
+import type { Run } from '../harness/run.ts';
+import { formatCell, NOTHING_MEASURED } from '../harness/table.ts';
+import { type TimeSlot, untilWindowMs, windowsInSlots } from './time-slots.ts';
 import {
   type Reading,
   statisticsOf,
@@ -12,7 +12,7 @@ import {
   type WindowStatistics,
   windowBetween,
   windowsOf,
-} from './windows.js';
+} from './windows.ts';
 
 export interface LoopResult {
   readonly records: number;

@@ -6,7 +6,7 @@
  */
 import { toMendlogError } from '@mendlog/core';
 import { LatencyHistogram } from '@mendlog/node/latency-histogram';
-import type { Call } from './modes.js';
+import type { Call } from './modes.ts';
 
 const STEP_MS = 1;
 /** Maximum time spent issuing calls before yielding to read responses. */

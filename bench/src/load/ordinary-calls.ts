@@ -4,13 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { Link, LinkGate } from '@mendlog/testing/link';
-import { diskMegabytes } from '../cluster/disk-usage.js';
-import { processSeconds } from '../cluster/process-usage.js';
-import type { Run } from '../harness/run.js';
-import { median, sum } from '../harness/statistics.js';
-import { writeInBatches } from './bulk-writes.js';
-import { callsDuring } from './calls-during.js';
-import { requestEvent } from './events.js';
+import { diskMegabytes } from '../cluster/disk-usage.ts';
+import { processSeconds } from '../cluster/process-usage.ts';
+import type { Run } from '../harness/run.ts';
+import { median, sum } from '../harness/statistics.ts';
+import { writeInBatches } from './bulk-writes.ts';
+import { callsDuring } from './calls-during.ts';
+import { requestEvent } from './events.ts';
 
 export type Figures = [measurement: string, figure: number][];
 

@@ -1,5 +1,5 @@
 /** Updates without contention: each call in flight has a key of its own, whose version it knows from its last update. */
-import { roundRobin } from '../comparison/system.js';
+import { roundRobin } from '../comparison/system.ts';
 
 /** Writes a key, and resolves to its new version. `version` is undefined for a new key. */
 export type Update<Version> = (key: string, version: Version | undefined) => Promise<Version>;

@@ -1,11 +1,11 @@
 /** The tables of the load suite. */
-import type { Gauges } from '../cluster/gauges.js';
-import { ratioOf, sum } from '../harness/statistics.js';
-import { type Cell, fixed, printTable, type Row } from '../harness/table.js';
-import type { BareDisk } from './bare-disk.js';
-import type { LevelResult } from './measure-level.js';
-import type { LoopResult } from './measure-loop.js';
-import type { Window } from './windows.js';
+import type { Gauges } from '../cluster/gauges.ts';
+import { ratioOf, sum } from '../harness/statistics.ts';
+import { type Cell, fixed, printTable, type Row } from '../harness/table.ts';
+import type { BareDisk } from './bare-disk.ts';
+import type { LevelResult } from './measure-level.ts';
+import type { LoopResult } from './measure-loop.ts';
+import type { Window } from './windows.ts';
 
 const COMPARED: Readonly<Record<string, (window: Window) => number>> = {
   'records/s': ({ recordsPerSecond }) => recordsPerSecond,

@@ -3,7 +3,7 @@
  * shows up as such rather than as a slower cluster.
  */
 
-import { median, type Spread, spreadOf, sum } from '../harness/statistics.js';
+import { median, type Spread, spreadOf, sum } from '../harness/statistics.ts';
 
 const WINDOW_SECONDS = 5;
 /** Seconds of CPU a second that others on the machine may use before a window counts as disturbed. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { sum } from '../harness/statistics.js';
+import { sum } from '../harness/statistics.ts';
 
 /** About 2,000 lines. */
 const BODY_BYTES = 450_000;

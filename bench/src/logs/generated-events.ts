@@ -1,5 +1,5 @@
 /** Audit events of 60 kinds, with about 600 nested fields in all. An event has about 40 of them, and some are optional. */
-import { type SeededValues, seededValues } from './seeded-values.js';
+import { type SeededValues, seededValues } from './seeded-values.ts';
 
 const KINDS = 60;
 const SECTIONS = ['request', 'response', 'previous'];

@@ -1,5 +1,5 @@
 /** A web service's log in pino's format. It is the same on every machine, and each request has three lines. */
-import { seededValues } from './seeded-values.js';
+import { seededValues } from './seeded-values.ts';
 
 export const LINES_PER_REQUEST = 3;
 

@@ -1,6 +1,6 @@
 /** Feeds a log file to nodes over HTTP, and starts over at its end. Requests rotate through the partitions. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { bodiesOf, sendBody } from './bodies.js';
+import { bodiesOf, sendBody } from './bodies.ts';
 
 export const LOG_PARTITIONS: readonly string[] = ['logs-0', 'logs-1', 'logs-2', 'logs-3'];
 

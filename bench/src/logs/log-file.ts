@@ -1,10 +1,10 @@
 /** The input of the log suites: the user's file, or a generated one. */
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FILE, type Flag, optional } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { formatCell } from '../harness/table.js';
-import { generatedLog } from './generated-log.js';
+import { FILE, type Flag, optional } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { formatCell } from '../harness/table.ts';
+import { generatedLog } from './generated-log.ts';
 
 const LINES_PER_WRITE = 10_000;
 

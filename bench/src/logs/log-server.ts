@@ -1,8 +1,8 @@
 /** One running server of either system in the logs suite. */
 import { freePorts } from '@mendlog/node/free-ports';
-import type { Run } from '../harness/run.js';
-import { ServerProcess } from '../targets/server-process.js';
-import { answerOf, type LogStore, mendlog, victoriaLogs } from './stores.js';
+import type { Run } from '../harness/run.ts';
+import { ServerProcess } from '../targets/server-process.ts';
+import { answerOf, type LogStore, mendlog, victoriaLogs } from './stores.ts';
 
 export interface LogServer extends AsyncDisposable {
   readonly store: LogStore;

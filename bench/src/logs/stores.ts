@@ -1,6 +1,6 @@
 /** The HTTP APIs of Mendlog and VictoriaLogs behind one interface. */
-import { inKit } from '../comparison/kits.js';
-import type { LogQuery, Workload } from './workloads.js';
+import { inKit } from '../comparison/kits.ts';
+import type { LogQuery, Workload } from './workloads.ts';
 
 export interface LogStore {
   ingestPath(workload: Workload): string;

@@ -1,7 +1,7 @@
 /** Partitions under a steady write load, in which silent losses are hardest to find. */
 import { bytesCodec, type Client, createClient, type Partition } from '@mendlog/client';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { atFixedRate } from '../load/fixed-rate.js';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { atFixedRate } from '../load/fixed-rate.ts';
 
 /** `hints`: appends while one node is stopped. */
 export const WORKLOADS = ['appends', 'overwrites', 'retention', 'hints'] as const;

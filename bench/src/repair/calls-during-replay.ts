@@ -6,13 +6,13 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import type { Run } from '../harness/run.js';
-import { quantile, sum } from '../harness/statistics.js';
-import { formatCell } from '../harness/table.js';
-import type { Timing } from '../harness/time-calls.js';
-import { callsDuring } from '../load/calls-during.js';
-import { missWrites, STOPPED } from './hint-replay.js';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import type { Run } from '../harness/run.ts';
+import { quantile, sum } from '../harness/statistics.ts';
+import { formatCell } from '../harness/table.ts';
+import type { Timing } from '../harness/time-calls.ts';
+import { callsDuring } from '../load/calls-during.ts';
+import { missWrites, STOPPED } from './hint-replay.ts';
 
 export interface Calls {
   readonly kind: 'get' | 'append';

@@ -1,9 +1,9 @@
 /** Measures what detection costs: two clusters take the same load in alternating windows. */
-import { TcpTraffic } from '../cluster/tcp-traffic.js';
-import type { Run } from '../harness/run.js';
-import { type Ratio, ratioOf, timed } from '../harness/statistics.js';
-import { fixed, type Row } from '../harness/table.js';
-import type { LoadedCluster } from './busy-partitions.js';
+import { TcpTraffic } from '../cluster/tcp-traffic.ts';
+import type { Run } from '../harness/run.ts';
+import { type Ratio, ratioOf, timed } from '../harness/statistics.ts';
+import { fixed, type Row } from '../harness/table.ts';
+import type { LoadedCluster } from './busy-partitions.ts';
 
 const BYTES = { pairs: 4, windowMs: 8000 };
 const THROUGHPUT = { pairs: 16, windowMs: 3000 };

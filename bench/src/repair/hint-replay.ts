@@ -2,13 +2,13 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, createClient } from '@mendlog/client';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { metricSum, seesItsPeers, untilMetric } from '../cluster/gauges.js';
-import type { Run } from '../harness/run.js';
-import { sum } from '../harness/statistics.js';
-import { formatCell } from '../harness/table.js';
-import type { Timing } from '../harness/time-calls.js';
-import { writeInBatches } from '../load/bulk-writes.js';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { metricSum, seesItsPeers, untilMetric } from '../cluster/gauges.ts';
+import type { Run } from '../harness/run.ts';
+import { sum } from '../harness/statistics.ts';
+import { formatCell } from '../harness/table.ts';
+import type { Timing } from '../harness/time-calls.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
 
 export const STOPPED = 'node3';
 const PARTITIONS = 16;

@@ -12,12 +12,12 @@ import type { Profiler } from 'node:inspector';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { TAG_BYTES } from '@mendlog/core';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { TcpTraffic } from '../cluster/tcp-traffic.js';
-import { hasProgram } from '../harness/requirements.js';
-import type { Run } from '../harness/run.js';
-import { sum, timed } from '../harness/statistics.js';
-import { atFixedRate } from '../load/fixed-rate.js';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { TcpTraffic } from '../cluster/tcp-traffic.ts';
+import { hasProgram } from '../harness/requirements.ts';
+import type { Run } from '../harness/run.ts';
+import { sum, timed } from '../harness/statistics.ts';
+import { atFixedRate } from '../load/fixed-rate.ts';
 
 export interface OverheadLoad {
   readonly partitions: number;

@@ -1,13 +1,13 @@
 /** Times single gets of a key that is in sync, and of a key whose latest write a queried replica has missed. */
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, createClient } from '@mendlog/client';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { metricSum } from '../cluster/gauges.js';
-import { StaleReplicas } from '../cluster/stale-replicas.js';
-import type { Run } from '../harness/run.js';
-import { formatCell } from '../harness/table.js';
-import { type Timing, timeCalls } from '../harness/time-calls.js';
-import { writeInBatches } from '../load/bulk-writes.js';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { metricSum } from '../cluster/gauges.ts';
+import { StaleReplicas } from '../cluster/stale-replicas.ts';
+import type { Run } from '../harness/run.ts';
+import { formatCell } from '../harness/table.ts';
+import { type Timing, timeCalls } from '../harness/time-calls.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
 
 const KEYS = 1000;
 

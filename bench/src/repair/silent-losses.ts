@@ -3,11 +3,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeFrame, originFromBits, packItems } from '@mendlog/core';
 import type { Jobs } from '@mendlog/node';
-import { PeerStores } from '../cluster/peer-stores.js';
-import type { Run } from '../harness/run.js';
-import { spreadOf } from '../harness/statistics.js';
-import type { Row } from '../harness/table.js';
-import type { LoadedCluster } from './busy-partitions.js';
+import { PeerStores } from '../cluster/peer-stores.ts';
+import type { Run } from '../harness/run.ts';
+import { spreadOf } from '../harness/statistics.ts';
+import type { Row } from '../harness/table.ts';
+import type { LoadedCluster } from './busy-partitions.ts';
 
 const LOSSES = 100;
 /** Longer than the interval of retention. */

@@ -1,5 +1,5 @@
 /**
- * Runs one workload on the store of a checkout, and prints the figures as JSON: `trial-process.js OPTIONS`. It is a
+ * Runs one workload on the store of a checkout, and prints the figures as JSON: `trial-process.ts OPTIONS`. It is a
  * process of its own, because two copies of lmdb-js cannot share one.
  */
 import { existsSync, readFileSync, writeSync } from 'node:fs';
@@ -8,11 +8,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { loadKernel } from '@mendlog/merkle';
 import type { LmdbStore } from '@mendlog/storage';
-import { diskMegabytes } from '../cluster/disk-usage.js';
-import { type TrialOptions, WORKLOADS } from './workloads.js';
+import { diskMegabytes } from '../cluster/disk-usage.ts';
+import { type TrialOptions, WORKLOADS } from './workloads.ts';
 
-/** Earlier releases have the store in the node's package. */
-const STORE_MODULES = ['packages/storage/dist/index.js', 'packages/node/dist/storage/index.js'];
+/** Earlier releases compile their sources. */
+const STORE_MODULES = ['packages/storage/dist/index.js', 'packages/storage/src/index.ts'];
 const SECRET = Buffer.from('a secret for benchmarks only');
 
 const { checkout, workload, records, log, idleSeconds, dataDir }: TrialOptions = JSON.parse(

@@ -1,16 +1,16 @@
 /** Measures the throughput of every API on three nodes and a gateway, with values of 200 to 256 bytes at QUORUM. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ACCESS_PATHS, type AccessPath } from '../api/access-paths.js';
-import { type Site, startSite } from '../api/site.js';
-import { THIS_CHECKOUT } from '../cluster/checkout.js';
-import { ClientProfile } from '../cluster/client-profile.js';
-import { CHECKOUT, COUNT, flag, integer, optional, PATH, PATTERN, SECONDS } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { ratioOf, type Spread, spreadOf, sum } from '../harness/statistics.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { fixed, printTable, type Row } from '../harness/table.js';
-import type { Throughput } from '../load/http-load.js';
+import { ACCESS_PATHS, type AccessPath } from '../api/access-paths.ts';
+import { type Site, startSite } from '../api/site.ts';
+import { THIS_CHECKOUT } from '../cluster/checkout.ts';
+import { ClientProfile } from '../cluster/client-profile.ts';
+import { CHECKOUT, COUNT, flag, integer, optional, PATH, PATTERN, SECONDS } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { ratioOf, type Spread, spreadOf, sum } from '../harness/statistics.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { fixed, printTable, type Row } from '../harness/table.ts';
+import type { Throughput } from '../load/http-load.ts';
 
 const FLAGS = {
   only: flag(PATTERN, "rows whose names match, such as 'REST|scan'", { default: '' }),

@@ -3,17 +3,17 @@ import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
-import { install } from '../comparison/kits.js';
-import { writePage } from '../comparison/page.js';
-import type { Load, Results } from '../comparison/results.js';
-import { measureAll } from '../comparison/rounds.js';
-import type { System } from '../comparison/system.js';
-import { OTHER_SYSTEMS } from '../comparison/systems/all.js';
-import { mendlog } from '../comparison/systems/mendlog.js';
-import { aheadTable, loadTables } from '../comparison/tables.js';
-import { COUNT, FILE, flag, listOf, oneOf, optional, PATH, SECONDS, toggle } from '../harness/flags.js';
-import { requireLinux } from '../harness/requirements.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
+import { install } from '../comparison/kits.ts';
+import { writePage } from '../comparison/page.ts';
+import type { Load, Results } from '../comparison/results.ts';
+import { measureAll } from '../comparison/rounds.ts';
+import type { System } from '../comparison/system.ts';
+import { OTHER_SYSTEMS } from '../comparison/systems/all.ts';
+import { mendlog } from '../comparison/systems/mendlog.ts';
+import { aheadTable, loadTables } from '../comparison/tables.ts';
+import { COUNT, FILE, flag, listOf, oneOf, optional, PATH, SECONDS, toggle } from '../harness/flags.ts';
+import { requireLinux } from '../harness/requirements.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 
 const IDS = OTHER_SYSTEMS.map(({ id }) => id);
 

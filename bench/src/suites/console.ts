@@ -4,17 +4,17 @@
  */
 import { existsSync } from 'node:fs';
 import { chromium, type Page } from 'playwright-core';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { megabytesOf } from '../cluster/process-usage.js';
-import { flag, integer, PATH } from '../harness/flags.js';
-import { requireLinux } from '../harness/requirements.js';
-import { Series } from '../harness/series.js';
-import { spreadOf } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable, type Row } from '../harness/table.js';
-import { bodiesOf } from '../logs/bodies.js';
-import { LogFeed } from '../logs/log-feed.js';
-import { logFile } from '../logs/log-file.js';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { megabytesOf } from '../cluster/process-usage.ts';
+import { flag, integer, PATH } from '../harness/flags.ts';
+import { requireLinux } from '../harness/requirements.ts';
+import { Series } from '../harness/series.ts';
+import { spreadOf } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable, type Row } from '../harness/table.ts';
+import { bodiesOf } from '../logs/bodies.ts';
+import { LogFeed } from '../logs/log-feed.ts';
+import { logFile } from '../logs/log-file.ts';
 
 const HOUR_MS = 3_600_000;
 /** Time for the compression of the last lines. */

@@ -1,11 +1,11 @@
 /** Measures how fast anti-entropy finds and repairs silent losses in busy partitions, or what looking for them costs. */
-import { CHECKOUT, COUNT, decimal, flag, listOf, oneOf, optional, toggle } from '../harness/flags.js';
-import { hasProgram } from '../harness/requirements.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable, type Row } from '../harness/table.js';
-import { loaded, WORKLOADS } from '../repair/busy-partitions.js';
-import { measureCost } from '../repair/detection-cost.js';
-import { measureLosses } from '../repair/silent-losses.js';
+import { CHECKOUT, COUNT, decimal, flag, listOf, oneOf, optional, toggle } from '../harness/flags.ts';
+import { hasProgram } from '../harness/requirements.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable, type Row } from '../harness/table.ts';
+import { loaded, WORKLOADS } from '../repair/busy-partitions.ts';
+import { measureCost } from '../repair/detection-cost.ts';
+import { measureLosses } from '../repair/silent-losses.ts';
 
 const FLAGS = {
   partitions: flag(listOf(COUNT), 'busy partitions', { default: 200, smoke: 4 }),

@@ -1,13 +1,13 @@
 /** Erases one record in a hundred by filter on three nodes, and then wipes them while others are appended. */
 import { createClient } from '@mendlog/client';
-import { megabytesOf } from '../cluster/process-usage.js';
-import { COUNT, flag, optional, PATH } from '../harness/flags.js';
-import { quantile, timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { writeInBatches } from '../load/bulk-writes.js';
-import { callsDuring } from '../load/calls-during.js';
-import { requestEvent } from '../load/events.js';
+import { megabytesOf } from '../cluster/process-usage.ts';
+import { COUNT, flag, optional, PATH } from '../harness/flags.ts';
+import { quantile, timed } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
+import { callsDuring } from '../load/calls-during.ts';
+import { requestEvent } from '../load/events.ts';
 
 const MEMORY_SAMPLE_MS = 100;
 const BASELINE_MS = 5000;

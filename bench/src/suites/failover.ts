@@ -1,13 +1,13 @@
 /** Compares the longest pause in acknowledged writes when the leader fails. docs/comparison.md describes the method. */
 import { buildFailingDisk } from '@mendlog/testing/failing-disk';
-import { install } from '../comparison/kits.js';
-import { WRITE_INTERVAL_MS } from '../failover/contender.js';
-import { CONTENDERS } from '../failover/systems/all.js';
-import { FAULTS, measurePause, type Trial, whyLeftOut } from '../failover/trial.js';
-import { COUNT, flag, listOf, oneOf, SECONDS } from '../harness/flags.js';
-import { quantile } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable, rounded } from '../harness/table.js';
+import { install } from '../comparison/kits.ts';
+import { WRITE_INTERVAL_MS } from '../failover/contender.ts';
+import { CONTENDERS } from '../failover/systems/all.ts';
+import { FAULTS, measurePause, type Trial, whyLeftOut } from '../failover/trial.ts';
+import { COUNT, flag, listOf, oneOf, SECONDS } from '../harness/flags.ts';
+import { quantile } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable, rounded } from '../harness/table.ts';
 
 const IDS = CONTENDERS.map(({ system }) => system.id);
 

@@ -3,16 +3,16 @@
  * and flushes.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { THIS_CHECKOUT } from '../cluster/checkout.js';
-import { randomValues } from '../comparison/random-values.js';
-import { type Contender, type SingleCall, startCluster, startFloor } from '../floor/contenders.js';
-import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, PATH, SECONDS } from '../harness/flags.js';
-import { Series } from '../harness/series.js';
-import { quantile, timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { ClosedLoop } from '../load/closed-loop.js';
-import { type HttpRequest, httpLoad } from '../load/http-load.js';
+import { THIS_CHECKOUT } from '../cluster/checkout.ts';
+import { randomValues } from '../comparison/random-values.ts';
+import { type Contender, type SingleCall, startCluster, startFloor } from '../floor/contenders.ts';
+import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, PATH, SECONDS } from '../harness/flags.ts';
+import { Series } from '../harness/series.ts';
+import { quantile, timed } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { ClosedLoop } from '../load/closed-loop.ts';
+import { type HttpRequest, httpLoad } from '../load/http-load.ts';
 
 type Turn = (contender: Contender, seconds: number) => Promise<[measurement: string, figure: number][]>;
 

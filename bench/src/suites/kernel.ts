@@ -10,11 +10,11 @@ import {
 } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import blake3 from 'blake3-wasm';
-import { flag, SECONDS } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { type TimedCall, type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
+import { flag, SECONDS } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { type TimedCall, type Timing, timeCalls, timingRow } from '../harness/time-calls.ts';
 
 const RECORDS = 1024;
 const RECORD_BYTES = 256;

@@ -12,15 +12,15 @@ import {
   optional,
   PATH,
   SECONDS,
-} from '../harness/flags.js';
-import { requireLinux } from '../harness/requirements.js';
-import type { Run } from '../harness/run.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { type BareDisk, measureBareDisk } from '../load/bare-disk.js';
-import { VALUE_BYTES } from '../load/load-clients.js';
-import { type LevelResult, measureLevel, type Rate } from '../load/measure-level.js';
-import { MODES, modeNamed } from '../load/modes.js';
-import { printBareDisk, printLevels, printRatios } from '../load/report.js';
+} from '../harness/flags.ts';
+import { requireLinux } from '../harness/requirements.ts';
+import type { Run } from '../harness/run.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { type BareDisk, measureBareDisk } from '../load/bare-disk.ts';
+import { VALUE_BYTES } from '../load/load-clients.ts';
+import { type LevelResult, measureLevel, type Rate } from '../load/measure-level.ts';
+import { MODES, modeNamed } from '../load/modes.ts';
+import { printBareDisk, printLevels, printRatios } from '../load/report.ts';
 
 /** One record, and about what a group commit carries under load. */
 const BLOB_BYTES = [VALUE_BYTES, 64 * 1024] as const;

@@ -1,12 +1,12 @@
 /** Times each route of the API of VictoriaLogs beside the same query through `/api/query`, on three nodes. */
-import { COUNT, flag, SECONDS } from '../harness/flags.js';
-import { Series } from '../harness/series.js';
-import { spreadOf, timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { sendFile } from '../logs/bodies.js';
-import { LOG_FILE, logFile } from '../logs/log-file.js';
-import { answerOf } from '../logs/stores.js';
+import { COUNT, flag, SECONDS } from '../harness/flags.ts';
+import { Series } from '../harness/series.ts';
+import { spreadOf, timed } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { sendFile } from '../logs/bodies.ts';
+import { LOG_FILE, logFile } from '../logs/log-file.ts';
+import { answerOf } from '../logs/stores.ts';
 
 const CALLS_PER_ROUND = 9;
 

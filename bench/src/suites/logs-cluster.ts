@@ -1,18 +1,18 @@
 /** Three nodes that all receive logs for four partitions: ingest, ingest while retention trims, a recovery and a move. */
 import { createClient } from '@mendlog/client';
-import { checkoutsWith } from '../cluster/checkout.js';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { metricSum, untilMetric } from '../cluster/gauges.js';
-import { processSeconds } from '../cluster/process-usage.js';
-import { CHECKOUT, COUNT, flag, integer, optional, PATH } from '../harness/flags.js';
-import { requireLinux } from '../harness/requirements.js';
-import type { Run } from '../harness/run.js';
-import { Series } from '../harness/series.js';
-import { sum, timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { LOG_PARTITIONS, LogFeed } from '../logs/log-feed.js';
-import { LOG_FILE, logFile } from '../logs/log-file.js';
+import { checkoutsWith } from '../cluster/checkout.ts';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { metricSum, untilMetric } from '../cluster/gauges.ts';
+import { processSeconds } from '../cluster/process-usage.ts';
+import { CHECKOUT, COUNT, flag, integer, optional, PATH } from '../harness/flags.ts';
+import { requireLinux } from '../harness/requirements.ts';
+import type { Run } from '../harness/run.ts';
+import { Series } from '../harness/series.ts';
+import { sum, timed } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { LOG_PARTITIONS, LogFeed } from '../logs/log-feed.ts';
+import { LOG_FILE, logFile } from '../logs/log-file.ts';
 
 const WIPED = 'node3';
 /** Retention may leave a few more lines than its limit. */

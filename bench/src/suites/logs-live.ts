@@ -1,7 +1,7 @@
 /** Times queries on three nodes that all receive logs while retention trims them, also with a node down. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
-import { checkoutsWith } from '../cluster/checkout.js';
+import { checkoutsWith } from '../cluster/checkout.ts';
 import {
   CHECKOUT,
   COUNT,
@@ -12,17 +12,17 @@ import {
   PATH,
   PATTERN,
   SECONDS,
-} from '../harness/flags.js';
-import { latencyRow } from '../harness/latency-row.js';
-import type { Run } from '../harness/run.js';
-import { timed } from '../harness/statistics.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { printTable, type Row } from '../harness/table.js';
-import { appendDuring } from '../load/light-load.js';
-import { LINES_PER_REQUEST } from '../logs/generated-log.js';
-import { LOG_PARTITIONS, LogFeed } from '../logs/log-feed.js';
-import { logFile } from '../logs/log-file.js';
-import { answerOf } from '../logs/stores.js';
+} from '../harness/flags.ts';
+import { latencyRow } from '../harness/latency-row.ts';
+import type { Run } from '../harness/run.ts';
+import { timed } from '../harness/statistics.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { printTable, type Row } from '../harness/table.ts';
+import { appendDuring } from '../load/light-load.ts';
+import { LINES_PER_REQUEST } from '../logs/generated-log.ts';
+import { LOG_PARTITIONS, LogFeed } from '../logs/log-feed.ts';
+import { logFile } from '../logs/log-file.ts';
+import { answerOf } from '../logs/stores.ts';
 
 const QUERY_PAUSE_MS = 200;
 /** A body has about 2,000 lines, so retention keeps more than one body per this many lines. */

@@ -1,13 +1,13 @@
 /** Times a count over many small partitions on three nodes. */
-import { checkoutsWith } from '../cluster/checkout.js';
-import { CHECKOUT, COUNT, flag, optional, PATH, SECONDS } from '../harness/flags.js';
-import { Series } from '../harness/series.js';
-import { timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { sendBody } from '../logs/bodies.js';
-import { generatedLog } from '../logs/generated-log.js';
-import { answerOf } from '../logs/stores.js';
+import { checkoutsWith } from '../cluster/checkout.ts';
+import { CHECKOUT, COUNT, flag, optional, PATH, SECONDS } from '../harness/flags.ts';
+import { Series } from '../harness/series.ts';
+import { timed } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { sendBody } from '../logs/bodies.ts';
+import { generatedLog } from '../logs/generated-log.ts';
+import { answerOf } from '../logs/stores.ts';
 
 const LINES = 30;
 const IN_FLIGHT = 96;

@@ -1,12 +1,12 @@
 /** Fills one node with a log, repeated, and times the start of its process after a clean stop and after SIGKILL. */
-import { metricSum } from '../cluster/gauges.js';
-import { COUNT, flag, optional, PATH } from '../harness/flags.js';
-import { Series } from '../harness/series.js';
-import { timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { formatCell, printTable } from '../harness/table.js';
-import { LogFeed } from '../logs/log-feed.js';
-import { LOG_FILE, logFile } from '../logs/log-file.js';
+import { metricSum } from '../cluster/gauges.ts';
+import { COUNT, flag, optional, PATH } from '../harness/flags.ts';
+import { Series } from '../harness/series.ts';
+import { timed } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { formatCell, printTable } from '../harness/table.ts';
+import { LogFeed } from '../logs/log-feed.ts';
+import { LOG_FILE, logFile } from '../logs/log-file.ts';
 
 const NODE = 'node1';
 const IN_FLIGHT = 4;

@@ -1,12 +1,12 @@
 /** Times how long the client takes to fetch every line that matches a search, from three nodes at QUORUM. */
 import { type Client, createClient } from '@mendlog/client';
-import { checkoutsWith } from '../cluster/checkout.js';
-import { CHECKOUT, COUNT, flag, optional, SECONDS, TEXT } from '../harness/flags.js';
-import { defineSuite } from '../harness/suite.js';
-import { formatCell, printTable } from '../harness/table.js';
-import { type TimedCall, timeCalls, timingRow } from '../harness/time-calls.js';
-import { sendFile } from '../logs/bodies.js';
-import { LOG_FILE, logFile } from '../logs/log-file.js';
+import { checkoutsWith } from '../cluster/checkout.ts';
+import { CHECKOUT, COUNT, flag, optional, SECONDS, TEXT } from '../harness/flags.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { formatCell, printTable } from '../harness/table.ts';
+import { type TimedCall, timeCalls, timingRow } from '../harness/time-calls.ts';
+import { sendFile } from '../logs/bodies.ts';
+import { LOG_FILE, logFile } from '../logs/log-file.ts';
 
 /** Time for the nodes to compress and index the lines. */
 const SETTLE_MS = 35_000;

@@ -2,17 +2,17 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, createClient, type MembershipOptions } from '@mendlog/client';
-import { THIS_CHECKOUT } from '../cluster/checkout.js';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { TcpTraffic } from '../cluster/tcp-traffic.js';
-import { CHECKOUT, COUNT, flag, integer, optional, SECONDS } from '../harness/flags.js';
-import { hasProgram } from '../harness/requirements.js';
-import type { Run } from '../harness/run.js';
-import { timed } from '../harness/statistics.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { fixed, printTable, type Row } from '../harness/table.js';
-import { writeInBatches } from '../load/bulk-writes.js';
-import { CheckedLoad } from '../load/checked-load.js';
+import { THIS_CHECKOUT } from '../cluster/checkout.ts';
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { TcpTraffic } from '../cluster/tcp-traffic.ts';
+import { CHECKOUT, COUNT, flag, integer, optional, SECONDS } from '../harness/flags.ts';
+import { hasProgram } from '../harness/requirements.ts';
+import type { Run } from '../harness/run.ts';
+import { timed } from '../harness/statistics.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { fixed, printTable, type Row } from '../harness/table.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
+import { CheckedLoad } from '../load/checked-load.ts';
 
 const VALUE_BYTES = 1000;
 const CHANGES: readonly MembershipOptions[] = [

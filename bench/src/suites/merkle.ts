@@ -2,12 +2,12 @@
 import { type DigestKernel, encodeFrame, originFromBits, packItems } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/storage';
-import { flag, integer, SECONDS } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { formatCell, printTable } from '../harness/table.js';
-import { type TimedCall, type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
-import { COMPARED_PARTITION, compareStores } from '../repair/compare-stores.js';
+import { flag, integer, SECONDS } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { formatCell, printTable } from '../harness/table.ts';
+import { type TimedCall, type Timing, timeCalls, timingRow } from '../harness/time-calls.ts';
+import { COMPARED_PARTITION, compareStores } from '../repair/compare-stores.ts';
 
 const BATCH_RECORDS = 4096;
 const ORIGIN = originFromBits(7n);

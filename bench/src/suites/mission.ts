@@ -1,15 +1,15 @@
 /** Measures each of Mendlog's performance targets, and prints the results beside them. */
-import type { Run } from '../harness/run.js';
-import { defineSuite } from '../harness/suite.js';
-import { type Cell, formatCell, printTable, type Row } from '../harness/table.js';
-import { type Timing, timingRow } from '../harness/time-calls.js';
-import { loaded } from '../repair/busy-partitions.js';
-import { countOverheads } from '../repair/overheads.js';
-import { measureLosses } from '../repair/silent-losses.js';
-import { ratesOfPaths } from './api.js';
-import { timeMerkle } from './merkle.js';
-import { timeQuorum } from './quorum.js';
-import { timeRepair } from './repair.js';
+import type { Run } from '../harness/run.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { type Cell, formatCell, printTable, type Row } from '../harness/table.ts';
+import { type Timing, timingRow } from '../harness/time-calls.ts';
+import { loaded } from '../repair/busy-partitions.ts';
+import { countOverheads } from '../repair/overheads.ts';
+import { measureLosses } from '../repair/silent-losses.ts';
+import { ratesOfPaths } from './api.ts';
+import { timeMerkle } from './merkle.ts';
+import { timeQuorum } from './quorum.ts';
+import { timeRepair } from './repair.ts';
 
 /** 4 million records of 256 bytes make 1 GB. */
 const FULL = { seconds: 4, records: 4_000_000, hints: 100_000, partitions: 200, perSecond: 5000 };

@@ -1,11 +1,11 @@
 /** The default suite: the four short suites in one table, in about two minutes. */
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { timingRow } from '../harness/time-calls.js';
-import { timeKernel } from './kernel.js';
-import { timeMerkle } from './merkle.js';
-import { timeQuorum } from './quorum.js';
-import { timeRepair } from './repair.js';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { timingRow } from '../harness/time-calls.ts';
+import { timeKernel } from './kernel.ts';
+import { timeMerkle } from './merkle.ts';
+import { timeQuorum } from './quorum.ts';
+import { timeRepair } from './repair.ts';
 
 export default defineSuite({}, async (run) => {
   const [seconds, records] = run.isSmoke ? [0.03, 3000] : [1.5, 100_000];

@@ -2,14 +2,14 @@
 
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, createClient } from '@mendlog/client';
-import { COUNT, flag, listOf, oneOf, SECONDS } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { formatCell, printTable } from '../harness/table.js';
-import { type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
-import { writeInBatches } from '../load/bulk-writes.js';
-import { modifyRates, putRates } from '../load/conditional-puts.js';
-import { appendRates, idleCpu, keyBytes, mixedLevels } from '../load/ordinary-calls.js';
+import { COUNT, flag, listOf, oneOf, SECONDS } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { formatCell, printTable } from '../harness/table.ts';
+import { type Timing, timeCalls, timingRow } from '../harness/time-calls.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
+import { modifyRates, putRates } from '../load/conditional-puts.ts';
+import { appendRates, idleCpu, keyBytes, mixedLevels } from '../load/ordinary-calls.ts';
 
 const IN_FLIGHT = [1, 64, 1024];
 

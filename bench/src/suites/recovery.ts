@@ -1,15 +1,15 @@
 /** Wipes one of three nodes under a light load, and times its recovery from the others. */
 import { bytesCodec, createClient } from '@mendlog/client';
-import { checkoutsWith } from '../cluster/checkout.js';
-import { metricSum, untilMetric } from '../cluster/gauges.js';
-import { CHECKOUT, COUNT, flag, optional, PATH } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { Series } from '../harness/series.js';
-import { quantile } from '../harness/statistics.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { writeInBatches } from '../load/bulk-writes.js';
-import { appendDuring } from '../load/light-load.js';
+import { checkoutsWith } from '../cluster/checkout.ts';
+import { metricSum, untilMetric } from '../cluster/gauges.ts';
+import { CHECKOUT, COUNT, flag, optional, PATH } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { Series } from '../harness/series.ts';
+import { quantile } from '../harness/statistics.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { writeInBatches } from '../load/bulk-writes.ts';
+import { appendDuring } from '../load/light-load.ts';
 
 const VALUE = Buffer.alloc(256, 'mendlog ');
 const SETTLE_MS = 10_000;

@@ -1,13 +1,13 @@
 /** Times the two kinds of repair that follow a missed write directly: read repair and hint replay. */
 
-import { COUNT, flag, SECONDS } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { defineSuite, type OptionsOf } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { type Timing, timingRow } from '../harness/time-calls.js';
-import { type Calls, timeCallsDuringReplay } from '../repair/calls-during-replay.js';
-import { timeHintReplay } from '../repair/hint-replay.js';
-import { timeReadRepair } from '../repair/read-repair.js';
+import { COUNT, flag, SECONDS } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { type Timing, timingRow } from '../harness/time-calls.ts';
+import { type Calls, timeCallsDuringReplay } from '../repair/calls-during-replay.ts';
+import { timeHintReplay } from '../repair/hint-replay.ts';
+import { timeReadRepair } from '../repair/read-repair.ts';
 
 const FLAGS = {
   seconds: flag(SECONDS, 'seconds per row of gets', { default: 15, smoke: 0.1 }),

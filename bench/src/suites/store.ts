@@ -3,15 +3,15 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { checkoutsWith } from '../cluster/checkout.js';
-import { CHECKOUT, COUNT, flag, integer, optional, PATTERN, SECONDS } from '../harness/flags.js';
-import { Series } from '../harness/series.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable } from '../harness/table.js';
-import { LOG_FILE, logFile } from '../logs/log-file.js';
-import { type TrialOptions, WORKLOADS } from '../store/workloads.js';
+import { checkoutsWith } from '../cluster/checkout.ts';
+import { CHECKOUT, COUNT, flag, integer, optional, PATTERN, SECONDS } from '../harness/flags.ts';
+import { Series } from '../harness/series.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable } from '../harness/table.ts';
+import { LOG_FILE, logFile } from '../logs/log-file.ts';
+import { type TrialOptions, WORKLOADS } from '../store/workloads.ts';
 
-const TRIAL_PROCESS = fileURLToPath(new URL('../store/trial-process.js', import.meta.url));
+const TRIAL_PROCESS = fileURLToPath(new URL('../store/trial-process.ts', import.meta.url));
 const LOG_LINES_MAX = 1_000_000;
 
 const FLAGS = {

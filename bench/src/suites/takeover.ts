@@ -2,13 +2,13 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { createClient } from '@mendlog/client';
-import { COUNT, flag, listOf, oneOf } from '../harness/flags.js';
-import type { Run } from '../harness/run.js';
-import { spreadOf } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
-import { printTable, type Row } from '../harness/table.js';
+import { COUNT, flag, listOf, oneOf } from '../harness/flags.ts';
+import type { Run } from '../harness/run.ts';
+import { spreadOf } from '../harness/statistics.ts';
+import { defineSuite } from '../harness/suite.ts';
+import { printTable, type Row } from '../harness/table.ts';
 
-const CONSUMER_PROCESS = new URL('../cluster/consumer-process.js', import.meta.url);
+const CONSUMER_PROCESS = new URL('../cluster/consumer-process.ts', import.meta.url);
 const WRITE_PAUSE_MS = 20;
 const FAULTS = ['none', 'killed', 'frozen'] as const;
 

@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { Admin } from '@platformatic/kafka';
-import { install } from '../comparison/kits.js';
-import { formattedBroker } from '../comparison/systems/kafka.js';
-import { ServerProcess } from './server-process.js';
+import { install } from '../comparison/kits.ts';
+import { formattedBroker } from '../comparison/systems/kafka.ts';
+import { ServerProcess } from './server-process.ts';
 
 export const KAFKA_LOGIN = { mechanism: 'PLAIN', username: 'tester', password: 'test-password' } as const;
 

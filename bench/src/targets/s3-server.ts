@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { freePorts } from '@mendlog/node/free-ports';
-import { ServerProcess } from './server-process.js';
+import { ServerProcess } from './server-process.ts';
 
 export const BUCKET = 'logs';
 const credentials = { accessKeyId: 'test-key', secretAccessKey: 'test-secret' };

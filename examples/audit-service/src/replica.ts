@@ -4,9 +4,9 @@ import { setTimeout } from 'node:timers/promises';
 import { createNode } from 'mendlog';
 import pino from 'pino';
 import { z } from 'zod';
-import { basicLogin } from './login.js';
-import { createApp } from './routes.js';
-import { openTrail } from './trail.js';
+import { basicLogin } from './login.ts';
+import { createApp } from './routes.ts';
+import { openTrail } from './trail.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const DRAIN_MS = 2000;

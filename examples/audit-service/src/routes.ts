@@ -4,8 +4,8 @@ import fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
 import { MendlogError, type MendlogNode } from 'mendlog';
 import type { Logger } from 'pino';
 import { z } from 'zod';
-import type { UserOf } from './login.js';
-import { AuditEvent, type Trail } from './trail.js';
+import type { UserOf } from './login.ts';
+import { AuditEvent, type Trail } from './trail.ts';
 
 const NewEvent = AuditEvent.omit({ actor: true });
 const KeyHeader = z.object({ 'idempotency-key': z.string().min(1).max(100) });

@@ -19,7 +19,7 @@ const passwords = { ann: keptSecret('ann'), admin: keptSecret('admin') };
 const nodes = [0, 1, 2].map((i) => ({ id: `node${i + 1}`, listen: `127.0.0.1:${port + 3 + i}` }));
 
 for (const [i, { id, listen }] of nodes.entries()) {
-  const replica = spawn(process.execPath, [fileURLToPath(new URL('replica.js', import.meta.url))], {
+  const replica = spawn(process.execPath, [fileURLToPath(new URL('replica.ts', import.meta.url))], {
     stdio: 'inherit',
     env: {
       ...process.env,

@@ -4,7 +4,7 @@
  */
 import { MendlogError } from '@mendlog/core';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
-import { errorIn, errorOfResponse } from './server-error.js';
+import { errorIn, errorOfResponse } from './server-error.ts';
 
 export interface SubscriptionEvent {
   readonly id: string;

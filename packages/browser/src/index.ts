@@ -26,16 +26,16 @@ import {
 } from '@mendlog/core/extensions';
 import { type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
 import type { AppRouter, TailEvent } from '@mendlog/node';
-import { KeyOrder } from './key-order.js';
-import { type BrowserRecord, recordOf } from './record.js';
-import { type BrowserSearch, searchOver } from './search.js';
-import { SocketCaller } from './socket.js';
+import { KeyOrder } from './key-order.ts';
+import { type BrowserRecord, recordOf } from './record.ts';
+import { type BrowserSearch, searchOver } from './search.ts';
+import { SocketCaller } from './socket.ts';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/extensions';
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
-export type { BrowserRecord } from './record.js';
-export type { QueryOptions, SearchHit, SearchOptions } from './search.js';
+export type { BrowserRecord } from './record.ts';
+export type { QueryOptions, SearchHit, SearchOptions } from './search.ts';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {

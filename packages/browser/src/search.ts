@@ -3,8 +3,8 @@
 import { checkNames, namesOf } from '@mendlog/core';
 import type { SearchPage } from '@mendlog/node';
 import type { QueryPageOptions, QueryResult } from '@mendlog/query';
-import { type BrowserRecord, recordOf } from './record.js';
-import type { SocketCaller } from './socket.js';
+import { type BrowserRecord, recordOf } from './record.ts';
+import type { SocketCaller } from './socket.ts';
 
 interface RangeOptions {
   /** The earliest event time: inclusive, in milliseconds since 1970. */

@@ -1,7 +1,7 @@
 /** The tRPC subscriptions on a client's WebSocket. */
 import { MendlogError } from '@mendlog/core';
-import { SILENCE_MS_MAX, type SubscriptionEvent } from './event-stream.js';
-import { errorIn } from './server-error.js';
+import { SILENCE_MS_MAX, type SubscriptionEvent } from './event-stream.ts';
+import { errorIn } from './server-error.ts';
 
 export interface SocketMessage {
   readonly id?: number;

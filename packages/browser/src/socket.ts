@@ -7,9 +7,9 @@
  * send, and has no fallback. Its links add 13 KB gzipped to a page, where these calls take 3 KB.
  */
 import { MendlogError } from '@mendlog/core';
-import { eventsAt, type SubscriptionEvent } from './event-stream.js';
-import { errorIn, errorOfResponse } from './server-error.js';
-import { type SocketMessage, SocketSubscriptions } from './socket-subscriptions.js';
+import { eventsAt, type SubscriptionEvent } from './event-stream.ts';
+import { errorIn, errorOfResponse } from './server-error.ts';
+import { type SocketMessage, SocketSubscriptions } from './socket-subscriptions.ts';
 
 export interface SocketCallerOptions {
   /** URL of a node or gateway, or of a path proxied to one. */

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
 import type { Child } from '@mendlog/testing/child';
-import { NODE_OPTIONS } from './chaos-node.js';
-import { forkNode } from './node-child.js';
-import type { StartupMessage } from './node-process.js';
+import { NODE_OPTIONS } from './chaos-node.ts';
+import { forkNode } from './node-child.ts';
+import type { StartupMessage } from './node-process.ts';
 
 export class AddedNode {
   readonly id: string;

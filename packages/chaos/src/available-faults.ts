@@ -1,6 +1,6 @@
 /** Determines which of the chosen kinds of fault this machine can inject. */
 import { buildFailingDisk } from '@mendlog/testing/failing-disk';
-import { DISK_KINDS, type FaultKind } from './fault.js';
+import { DISK_KINDS, type FaultKind } from './fault.ts';
 
 export interface AvailableFaults {
   readonly kinds: readonly FaultKind[];

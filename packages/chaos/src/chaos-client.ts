@@ -9,7 +9,7 @@ import { formatVersion, parseRecordId, toMendlogError, type Version } from '@men
 import type { Seeded } from '@mendlog/core/conformance';
 import type { Operation, OperationKind, ScanJudge, ScannedRecord } from '@mendlog/sim';
 import { type CalledKind, isExpected, outcomeOf } from '@mendlog/sim';
-import type { Recorder } from './recorder.js';
+import type { Recorder } from './recorder.ts';
 
 const SERIAL = 'p3@serial';
 export const PARTITIONS = ['p1', 'p2', SERIAL] as const;

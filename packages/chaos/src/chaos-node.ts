@@ -8,13 +8,13 @@ import type { Health, NodeOptions } from '@mendlog/node';
 import type { Child } from '@mendlog/testing/child';
 import { FailingDisk } from '@mendlog/testing/failing-disk';
 import { restoreBackup } from '@mendlog/transfer/offline';
-import type { ClockCommand } from './clock-shift.js';
-import { type Fault, failDisk, type NodeId } from './fault.js';
-import type { Network } from './network.js';
-import { backupOf, hasBackup } from './node-backup.js';
-import { forkNode } from './node-child.js';
-import type { StartupMessage } from './node-process.js';
-import { fetchJson } from './polling.js';
+import type { ClockCommand } from './clock-shift.ts';
+import { type Fault, failDisk, type NodeId } from './fault.ts';
+import type { Network } from './network.ts';
+import { backupOf, hasBackup } from './node-backup.ts';
+import { forkNode } from './node-child.ts';
+import type { StartupMessage } from './node-process.ts';
+import { fetchJson } from './polling.ts';
 
 const HEALTH_TIMEOUT_MS = 500;
 

@@ -1,10 +1,10 @@
 /** Three nodes, the network between them, and the currently active faults. */
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { ChaosNode } from './chaos-node.js';
-import { type Fault, NODE_IDS, type NodeId } from './fault.js';
-import { linkStatesUnder } from './link-states.js';
-import { Network } from './network.js';
+import { ChaosNode } from './chaos-node.ts';
+import { type Fault, NODE_IDS, type NodeId } from './fault.ts';
+import { linkStatesUnder } from './link-states.ts';
+import { Network } from './network.ts';
 
 export interface ClusterOptions {
   /** Parent of the nodes' data directories. */

@@ -1,7 +1,7 @@
 /** Formats a result as lines of text: each verdict, then a one-line summary. */
 import { describeOutcomes, describeReport } from '@mendlog/sim';
-import { FAULT_KINDS } from './fault.js';
-import type { ChaosResult } from './run-chaos.js';
+import { FAULT_KINDS } from './fault.ts';
+import type { ChaosResult } from './run-chaos.ts';
 
 const FAILURES_SHOWN_MAX = 20;
 

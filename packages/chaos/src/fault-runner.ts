@@ -1,7 +1,7 @@
 /** Runs a schedule: starts and ends each fault on time, and counts and logs it. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Cluster } from './cluster.js';
-import { describeFault, type Fault, type FaultKind } from './fault.js';
+import type { Cluster } from './cluster.ts';
+import { describeFault, type Fault, type FaultKind } from './fault.ts';
 
 export interface FaultRun {
   readonly cluster: Cluster;

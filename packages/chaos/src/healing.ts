@@ -3,8 +3,8 @@
  * anti-entropy job is running, and all three have the same digests.
  */
 import type { Health, HintStats, Jobs, Summary } from '@mendlog/node';
-import type { ChaosNode } from './chaos-node.js';
-import { fetchJson, PATIENCE_MS, until } from './polling.js';
+import type { ChaosNode } from './chaos-node.ts';
+import { fetchJson, PATIENCE_MS, until } from './polling.ts';
 
 const SEEN_CHARS_MAX = 1000;
 

@@ -1,8 +1,8 @@
 /** Adds the final state to the history: a get of every key and all appended records, read at ALL. */
 import { type Client, textCodec } from '@mendlog/client';
 import type { FinalRecord, Operation } from '@mendlog/sim';
-import { KEYS, PARTITIONS, versionOf } from './chaos-client.js';
-import type { Recorder } from './recorder.js';
+import { KEYS, PARTITIONS, versionOf } from './chaos-client.ts';
+import type { Recorder } from './recorder.ts';
 
 const ALL = { consistency: 'ALL' } as const;
 

@@ -1,6 +1,6 @@
 /** The state of every link between nodes. */
 import type { LinkMode } from '@mendlog/testing/link';
-import { type Fault, linksOf, NODE_IDS, type NodeId, passageOf } from './fault.js';
+import { type Fault, linksOf, NODE_IDS, type NodeId, passageOf } from './fault.ts';
 
 export interface LinkState {
   readonly from: NodeId;

@@ -10,12 +10,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
-import { Run } from './combined/run.js';
-import { runCombined } from './combined/run-combined.js';
-import { canMount, hasMounts, runWithMounts } from './combined/small-disks.js';
-import { describeResult, violationsOf } from './describe-result.js';
-import { type ChaosOptions, parseOptions, replayCommand, USAGE } from './options.js';
-import { runChaos } from './run-chaos.js';
+import { Run } from './combined/run.ts';
+import { runCombined } from './combined/run-combined.ts';
+import { canMount, hasMounts, runWithMounts } from './combined/small-disks.ts';
+import { describeResult, violationsOf } from './describe-result.ts';
+import { type ChaosOptions, parseOptions, replayCommand, USAGE } from './options.ts';
+import { runChaos } from './run-chaos.ts';
 
 const VIOLATED = 1;
 const NOT_RUN = 2;

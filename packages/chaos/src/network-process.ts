@@ -4,8 +4,8 @@
  * process exits with its parent.
  */
 import { Link, LinkGate } from '@mendlog/testing/link';
-import { NODE_IDS, type NodeId } from './fault.js';
-import type { LinkState } from './link-states.js';
+import { NODE_IDS, type NodeId } from './fault.ts';
+import type { LinkState } from './link-states.ts';
 
 export interface NetworkCommand {
   /** Port by node; 0 if the node is down. */

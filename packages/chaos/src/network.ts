@@ -3,12 +3,12 @@ import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { MendlogError } from '@mendlog/core';
 import { Child } from '@mendlog/testing/child';
-import type { NodeId } from './fault.js';
-import type { LinkState } from './link-states.js';
-import type { LinkPorts, NetworkCommand } from './network-process.js';
+import type { NodeId } from './fault.ts';
+import type { LinkState } from './link-states.ts';
+import type { LinkPorts, NetworkCommand } from './network-process.ts';
 
-const NETWORK_PROCESS = fileURLToPath(new URL('./network-process.js', import.meta.url));
-const ROUTES = new URL('./routes.js', import.meta.url).href;
+const NETWORK_PROCESS = fileURLToPath(new URL('./network-process.ts', import.meta.url));
+const ROUTES = new URL('./routes.ts', import.meta.url).href;
 const HOST = '127.0.0.1';
 
 export class Network implements AsyncDisposable {

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import type { NodeOptions } from '@mendlog/node';
 import { Child } from '@mendlog/testing/child';
 
-const NODE_PROCESS = fileURLToPath(new URL('./node-process.js', import.meta.url));
-const CLOCK_SHIFT = new URL('./clock-shift.js', import.meta.url).href;
+const NODE_PROCESS = fileURLToPath(new URL('./node-process.ts', import.meta.url));
+const CLOCK_SHIFT = new URL('./clock-shift.ts', import.meta.url).href;
 
 interface NodeChildOptions {
   readonly node: NodeOptions;

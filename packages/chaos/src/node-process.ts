@@ -1,12 +1,12 @@
 /**
- * Runs a node as a process: `node-process.js OPTIONS`, with the options of createNode as JSON. Reports its
+ * Runs a node as a process: `node-process.ts OPTIONS`, with the options of createNode as JSON. Reports its
  * URL or startup error to the parent, and exits on SIGTERM or when the parent disconnects.
  */
 
 import { rmSync } from 'node:fs';
 import { toMendlogError } from '@mendlog/core';
 import { createNode, type NodeOptions } from '@mendlog/node';
-import { backupOf, hasBackup } from './node-backup.js';
+import { backupOf, hasBackup } from './node-backup.ts';
 
 /** The only message sent to the parent. */
 export type StartupMessage = { readonly url: string } | { readonly failure: string };

@@ -8,10 +8,10 @@ import { type Client, createClient, type MembershipOptions } from '@mendlog/clie
 import { MendlogError } from '@mendlog/core';
 import type { Seeded } from '@mendlog/core/conformance';
 import type { MembershipStatus } from '@mendlog/node';
-import { AddedNode } from './added-node.js';
-import { type Cluster, neighbourOf } from './cluster.js';
-import { NODE_IDS } from './fault.js';
-import { PATIENCE_MS } from './polling.js';
+import { AddedNode } from './added-node.ts';
+import { type Cluster, neighbourOf } from './cluster.ts';
+import { NODE_IDS } from './fault.ts';
+import { PATIENCE_MS } from './polling.ts';
 
 export interface OperatorOptions {
   readonly cluster: Cluster;

@@ -1,7 +1,7 @@
 /** The options of the command, checked before anything is started. */
 import { parseArgs } from 'node:util';
 import { MendlogError, messageOf } from '@mendlog/core';
-import { FAULT_KINDS, type FaultKind } from './fault.js';
+import { FAULT_KINDS, type FaultKind } from './fault.ts';
 
 export interface ChaosOptions {
   readonly seconds: number;

@@ -8,8 +8,8 @@ import { type Client, type PartitionDetails, textCodec } from '@mendlog/client';
 import { toMendlogError, type Version } from '@mendlog/core';
 import type { Seeded } from '@mendlog/core/conformance';
 import { type Outcome, outcomeOf } from '@mendlog/sim';
-import { type Tally, versionOf } from './chaos-client.js';
-import type { Recorder } from './recorder.js';
+import { type Tally, versionOf } from './chaos-client.ts';
+import type { Recorder } from './recorder.ts';
 
 type Step = 'append' | 'create' | 'configure' | 'trim' | 'drop';
 

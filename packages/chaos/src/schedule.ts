@@ -5,7 +5,7 @@
  */
 
 import { Seeded } from '@mendlog/core/conformance';
-import { canProgress, type Fault, type FaultKind, NODE_IDS, occupies } from './fault.js';
+import { canProgress, type Fault, type FaultKind, NODE_IDS, occupies } from './fault.ts';
 
 /** How long the start of a run stays free of faults, while the clients discover the nodes. */
 const CALM_MS = 500;

@@ -8,12 +8,12 @@ import { replay, SEED } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Child } from '@mendlog/testing/child';
 import { expect, onTestFailed, test } from 'vitest';
-import { ACCOUNTS, BANK, OPENING_BALANCE, type Receipt, type Transfer } from '../dist/bank/books.js';
-import { Cluster } from '../dist/cluster.js';
-import { type FaultKind, NODE_IDS, type NodeId } from '../dist/fault.js';
-import { untilHealed } from '../dist/healing.js';
+import { ACCOUNTS, BANK, OPENING_BALANCE, type Receipt, type Transfer } from '../src/bank/books.ts';
+import { Cluster } from '../src/cluster.ts';
+import { type FaultKind, NODE_IDS, type NodeId } from '../src/fault.ts';
+import { untilHealed } from '../src/healing.ts';
 
-const TELLER = join(import.meta.dirname, '../dist/bank/teller-process.js');
+const TELLER = join(import.meta.dirname, '../src/bank/teller-process.ts');
 const TIMEOUT_MS = 180_000;
 const WAIT_MS_MAX = 60_000;
 /** How many transfers each teller must complete during a fault, and again after it. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Seeded } from '@mendlog/core/conformance';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { flipBits } from '../src/combined/flip-bits.js';
+import { flipBits } from '../src/combined/flip-bits.ts';
 
 test('flip: corrupts real data even when zero-filled files are much larger (seeds 1 to 10)', () => {
   using folder = temporaryFolder();

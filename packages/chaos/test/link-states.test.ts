@@ -1,6 +1,6 @@
 // The combined effect of faults on the links between nodes.
 import { describe, expect, test } from 'vitest';
-import { linkStatesUnder } from '../src/link-states.js';
+import { linkStatesUnder } from '../src/link-states.ts';
 
 describe('link states', () => {
   test('link states: the most severe fault determines each link', () => {

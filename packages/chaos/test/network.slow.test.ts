@@ -6,9 +6,9 @@ import { createServer } from 'node:http';
 import { promisify } from 'node:util';
 import { freePort } from '@mendlog/node/free-ports';
 import { expect, onTestFinished, test } from 'vitest';
-import type { NodeId } from '../dist/fault.js';
-import { linkStatesUnder } from '../dist/link-states.js';
-import { Network } from '../dist/network.js';
+import type { NodeId } from '../src/fault.ts';
+import { linkStatesUnder } from '../src/link-states.ts';
+import { Network } from '../src/network.ts';
 
 const DIAL = `http.get(process.argv[1], () => process.exit()).on('error', () => console.log('refused'))`;
 

@@ -1,7 +1,7 @@
 // Fault schedules: deterministic for a seed, never too disruptive, and covering every kind.
 import { describe, expect, test } from 'vitest';
-import { canProgress, FAULT_KINDS, type Fault, type FaultKind, NODE_IDS, occupies } from '../src/fault.js';
-import { blockedMs, oneOfEach, randomSchedule } from '../src/schedule.js';
+import { canProgress, FAULT_KINDS, type Fault, type FaultKind, NODE_IDS, occupies } from '../src/fault.ts';
+import { blockedMs, oneOfEach, randomSchedule } from '../src/schedule.ts';
 
 const MINUTE_MS = 60_000;
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { npmFlagsError } from './common/npm-flags.js';
-import { program } from './program.js';
+import { npmFlagsError } from './common/npm-flags.ts';
+import { program } from './program.ts';
 
 const kept = npmFlagsError(program, process.env);
 if (kept !== undefined) program.error(kept);

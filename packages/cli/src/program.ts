@@ -3,13 +3,13 @@
 import { LIMITS, RELEASE_VERSION } from '@mendlog/core';
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { run } from './common/run-command.js';
-import { addCompletion } from './completion.js';
-import { addClusterCommands } from './flags/cluster-commands.js';
-import { CONFIG, SECRET_FILE } from './flags/shared-flags.js';
-import { addShipCommand } from './flags/ship-flags.js';
-import { addTransferCommands } from './flags/transfer-flags.js';
-import { integerFrom, listed, numberFrom } from './flags/value-parsers.js';
+import { run } from './common/run-command.ts';
+import { addCompletion } from './completion.ts';
+import { addClusterCommands } from './flags/cluster-commands.ts';
+import { CONFIG, SECRET_FILE } from './flags/shared-flags.ts';
+import { addShipCommand } from './flags/ship-flags.ts';
+import { addTransferCommands } from './flags/transfer-flags.ts';
+import { integerFrom, listed, numberFrom } from './flags/value-parsers.ts';
 
 export const program = new Command('mendlog')
   .description('a self-healing replicated log')
@@ -47,7 +47,7 @@ const serve = program
     'recover from the other replicas first, as after a rolled-back snapshot or a lost meta.json',
   );
 withServerOptions(serve).action((options) =>
-  run(async (signal) => await (await import('./server/serve.js')).runServe(options, signal)),
+  run(async (signal) => await (await import('./server/serve.ts')).runServe(options, signal)),
 );
 
 const gateway = program
@@ -55,7 +55,7 @@ const gateway = program
   .description('run a gateway, which serves the cluster API but stores no data')
   .option('--listen <host:port...>', 'one or more addresses to listen on');
 withServerOptions(gateway).action((options) =>
-  run(async (signal) => await (await import('./server/run-gateway.js')).runGateway(options, signal)),
+  run(async (signal) => await (await import('./server/run-gateway.ts')).runGateway(options, signal)),
 );
 
 program
@@ -66,7 +66,7 @@ program
   .option('--listen <host:port>', 'its address (default: from its settings and, in a container, its flags)')
   .option(...CONFIG)
   .action((options) =>
-    run(async (signal) => await (await import('./server/probe.js')).runProbe(options, signal)),
+    run(async (signal) => await (await import('./server/probe.ts')).runProbe(options, signal)),
   );
 
 program
@@ -77,7 +77,7 @@ program
   .option(...SECRET_FILE)
   .option(...CONFIG)
   .action((options) =>
-    run(async (signal) => await (await import('./offline/check.js')).runCheck(options, signal)),
+    run(async (signal) => await (await import('./offline/check.ts')).runCheck(options, signal)),
   );
 
 program
@@ -88,7 +88,7 @@ program
   .option(...SECRET_FILE)
   .option(...CONFIG)
   .action((options) =>
-    run(async (signal) => await (await import('./offline/salvage.js')).runSalvage(options, signal)),
+    run(async (signal) => await (await import('./offline/salvage.ts')).runSalvage(options, signal)),
   );
 
 program
@@ -99,7 +99,7 @@ program
   .option(...SECRET_FILE)
   .option(...CONFIG)
   .action((options) =>
-    run(async (signal) => await (await import('./offline/migrate.js')).runMigrate(options, signal)),
+    run(async (signal) => await (await import('./offline/migrate.ts')).runMigrate(options, signal)),
   );
 
 program.commandsGroup('Back up and copy data:');
@@ -116,7 +116,7 @@ withLocalCluster(
   .option('--exit', 'exit after the demo instead of continuing to serve')
   .option('--json', 'print the result as one JSON object on the last line')
   .action((options) =>
-    run(async (signal) => await (await import('./demo/demo.js')).runDemo(options, signal)),
+    run(async (signal) => await (await import('./demo/demo.ts')).runDemo(options, signal)),
   );
 
 withLocalCluster(
@@ -129,7 +129,7 @@ withLocalCluster(
   .option('--open-if-new', 'allow it for a new directory, until a start requires tokens (as setup.sh does)')
   .addOption(new Option('--tokens', 'require tokens, even with --open-if-new').conflicts('open'))
   .action((options) =>
-    run(async (signal) => await (await import('./local-cluster/dev.js')).runDev(options, signal)),
+    run(async (signal) => await (await import('./local-cluster/dev.ts')).runDev(options, signal)),
   );
 
 program
@@ -148,7 +148,7 @@ program
   .option(...CONFIG)
   .option('--json', 'print the result as one JSON object on the last line')
   .action((options) =>
-    run(async (signal) => await (await import('./load-test/load-test.js')).runLoadTest(options, signal)),
+    run(async (signal) => await (await import('./load-test/load-test.ts')).runLoadTest(options, signal)),
   );
 
 program
@@ -157,7 +157,7 @@ program
   .action(() =>
     run(
       async (signal) =>
-        await (await import('./integration-test/integration-test.js')).runIntegrationTest(signal),
+        await (await import('./integration-test/integration-test.ts')).runIntegrationTest(signal),
     ),
   );
 

@@ -4,9 +4,9 @@ import { MendlogError } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test, vi } from 'vitest';
-import { Arrivals } from '../src/alert/arrivals.js';
-import { Checker, NO_PROGRESS } from '../src/alert/checker.js';
-import { ClusterCalls } from '../src/alert/cluster-calls.js';
+import { Arrivals } from '../src/alert/arrivals.ts';
+import { Checker, NO_PROGRESS } from '../src/alert/checker.ts';
+import { ClusterCalls } from '../src/alert/cluster-calls.ts';
 
 const { signal } = new AbortController();
 

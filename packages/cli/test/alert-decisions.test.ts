@@ -2,9 +2,9 @@
 // clock.
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { FIRST_JUDGEMENT, judge } from '../src/alert/judge.js';
-import { LateLines, type Run } from '../src/alert/late-lines.js';
-import { MISSED_CHECKS_MAX, missedReadings } from '../src/alert/missed-checks.js';
+import { FIRST_JUDGEMENT, judge } from '../src/alert/judge.ts';
+import { LateLines, type Run } from '../src/alert/late-lines.ts';
+import { MISSED_CHECKS_MAX, missedReadings } from '../src/alert/missed-checks.ts';
 
 const error = new MendlogError('UNAVAILABLE', 'down');
 const TIMING = { overMs: 300_000, intervalMs: 30_000 };

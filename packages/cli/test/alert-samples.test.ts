@@ -3,7 +3,7 @@ import { planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { frameOf } from '@mendlog/test-support/matchers';
 import { expect, test } from 'vitest';
-import { sampleOf } from '../src/alert/sample.js';
+import { sampleOf } from '../src/alert/sample.ts';
 
 const LENGTH_MAX = 350;
 const LONG = 'Mozilla/5.0 <X11> '.repeat(40);

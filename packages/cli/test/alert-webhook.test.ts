@@ -1,7 +1,7 @@
 import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
-import { webhookBody } from '../src/alert/message.js';
-import { Webhook } from '../src/alert/webhook.js';
+import { webhookBody } from '../src/alert/message.ts';
+import { Webhook } from '../src/alert/webhook.ts';
 
 function send(url: string, texts: string[], limits: { waitingMax?: number } = {}): string[] {
   const warnings: string[] = [];

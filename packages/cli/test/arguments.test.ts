@@ -1,6 +1,6 @@
 // Parsing of arguments with units.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { byteCount, durationMs, listed, pastTimeMs } from '../src/flags/value-parsers.js';
+import { byteCount, durationMs, listed, pastTimeMs } from '../src/flags/value-parsers.ts';
 
 const NOW = Date.parse('2026-11-24T12:00:00Z');
 beforeEach(() => void vi.useFakeTimers({ now: NOW }));

@@ -1,8 +1,8 @@
 // Key handling at an interactive prompt.
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { Interrupted } from '../src/common/signals.js';
-import { promptForLine } from '../src/terminal/confirm-prompt.js';
+import { Interrupted } from '../src/common/signals.ts';
+import { promptForLine } from '../src/terminal/confirm-prompt.ts';
 
 function answerTo(keys: string, signal = new AbortController().signal): Promise<string | undefined> {
   const input = new PassThrough();

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, onTestFinished, test } from 'vitest';
-import { connectCluster } from '../src/connection/connect-cluster.js';
+import { connectCluster } from '../src/connection/connect-cluster.ts';
 
 /** Responds once `turn` has settled. */
 async function serveHealth(status: string, turn?: Promise<unknown>) {

@@ -1,7 +1,7 @@
 import { createClient } from '@mendlog/client';
 import { freePort } from '@mendlog/node/free-ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { TRAFFIC, Traffic } from '../src/demo/traffic.js';
+import { TRAFFIC, Traffic } from '../src/demo/traffic.ts';
 
 test('demo traffic: keeps one batch in flight, and stops at its time limit', async () => {
   const client = createClient({ nodes: [`http://127.0.0.1:${await freePort()}`] });

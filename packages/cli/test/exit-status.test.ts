@@ -1,7 +1,7 @@
 // The exit status for each error code. Scripts rely on status 4 to mean that nothing was written.
 import { MendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { exitStatusOf } from '../src/common/exit-status.js';
+import { exitStatusOf } from '../src/common/exit-status.ts';
 
 test.each([
   ['NOT_FOUND', {}, 2],

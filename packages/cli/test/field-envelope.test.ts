@@ -4,8 +4,8 @@ import { ALL_TIME, planQuery, prepareSearch, readingOf } from '@mendlog/query';
 import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from '../../query/test/column-search.js';
-import { lineIn, withFields } from '../src/records/field-envelope.js';
+import { columnsOf, onColumns, onRows } from '../../query/test/column-search.ts';
+import { lineIn, withFields } from '../src/records/field-envelope.ts';
 
 const LINES = [...ALL_FORMATS, ...TRACES].map(({ line }) => line);
 const wrapped = (line: string) => withFields(Buffer.from(line), { shipper: 'web1' });

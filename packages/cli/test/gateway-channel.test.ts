@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
-const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const MAIN = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
 test('gateway: under a process manager, it immediately returns an empty list of node processes', async () => {
   const args = ['gateway', '--listen', '127.0.0.1:0', '--peer', 'node1=http://127.0.0.1:1'];

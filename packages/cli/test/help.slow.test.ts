@@ -8,9 +8,9 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Command, type Option } from 'commander';
 import { expect, test } from 'vitest';
-import { addClusterCommands } from '../src/flags/cluster-commands.js';
-import { addShipCommand } from '../src/flags/ship-flags.js';
-import { addTransferCommands } from '../src/flags/transfer-flags.js';
+import { addClusterCommands } from '../src/flags/cluster-commands.ts';
+import { addShipCommand } from '../src/flags/ship-flags.ts';
+import { addTransferCommands } from '../src/flags/transfer-flags.ts';
 
 const TIMEOUT_MS = 240_000;
 

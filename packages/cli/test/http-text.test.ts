@@ -2,7 +2,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, onTestFinished, test } from 'vitest';
-import { requestText } from '../src/connection/http-text.js';
+import { requestText } from '../src/connection/http-text.ts';
 
 const REQUEST = {
   method: 'DELETE',

@@ -2,8 +2,8 @@
 import { LIMITS } from '@mendlog/core';
 import { isBlank } from '@mendlog/node/split-input';
 import { expect, test } from 'vitest';
-import { inputLines } from '../src/records/input-lines.js';
-import { cutRecords } from '../src/ship/files/cut-records.js';
+import { inputLines } from '../src/records/input-lines.ts';
+import { cutRecords } from '../src/ship/files/cut-records.ts';
 
 async function linesOf(chunks: readonly Uint8Array[]): Promise<string[]> {
   const lines: string[] = [];

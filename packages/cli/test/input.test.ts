@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { LIMITS } from '@mendlog/core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { findInputs, readInputs } from '../src/demo/input.js';
+import { findInputs, readInputs } from '../src/demo/input.ts';
 
 const NOBODY = 65_534;
 

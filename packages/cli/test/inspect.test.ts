@@ -7,8 +7,8 @@ import { readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { findingsOf } from '../src/inspect/findings.js';
-import { sampleFile } from '../src/inspect/samples.js';
+import { findingsOf } from '../src/inspect/findings.ts';
+import { sampleFile } from '../src/inspect/samples.ts';
 
 const LOG = '{"time":"2026-04-03T10:00:00Z","level":50,"user":"zoë"}\n\n2026-04-03 11:00:00 INFO up\nx|7\n';
 

@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/client';
 import type { AppendRetries } from '@mendlog/client/internal';
 import { sendWithRetries } from '@mendlog/core/quorum';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LineAppender } from '../src/records/line-appender.js';
+import { LineAppender } from '../src/records/line-appender.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,6 +1,6 @@
 // The buffer for a server's own log lines, against a fake output that accepts a given number of bytes and then fails.
 import { expect, test } from 'vitest';
-import { BUFFER_BYTES_MAX, LineBuffer, type LineKind } from '../src/server/line-buffer.js';
+import { BUFFER_BYTES_MAX, LineBuffer, type LineKind } from '../src/server/line-buffer.ts';
 
 const LINE_BYTES = 64 * 1024;
 const LINES_MAX = BUFFER_BYTES_MAX / LINE_BYTES;

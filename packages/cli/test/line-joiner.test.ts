@@ -1,7 +1,7 @@
 // Joining the lines of one event, within bounds on size and time.
 import { LIMITS } from '@mendlog/core';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LineJoiner } from '../src/records/line-joiner.js';
+import { LineJoiner } from '../src/records/line-joiner.ts';
 
 afterEach(() => void vi.useRealTimers());
 

@@ -1,7 +1,7 @@
 // The progress line fits one terminal row and is erased afterwards.
 import { Writable } from 'node:stream';
 import { afterEach, expect, it, vi } from 'vitest';
-import { MessagePrinter } from '../src/terminal/message-printer.js';
+import { MessagePrinter } from '../src/terminal/message-printer.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

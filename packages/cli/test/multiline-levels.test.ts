@@ -7,8 +7,8 @@ import { ALL_FORMATS } from '@mendlog/test-support/log-formats';
 import { frameOf } from '@mendlog/test-support/matchers';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { expect, test } from 'vitest';
-import { LineJoiner } from '../src/records/line-joiner.js';
-import { levelRank } from '../src/records/line-levels.js';
+import { LineJoiner } from '../src/records/line-joiner.ts';
+import { levelRank } from '../src/records/line-levels.ts';
 
 const plan = loadMatcher().compilePlan(planQuery('*'));
 

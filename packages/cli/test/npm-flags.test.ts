@@ -1,7 +1,7 @@
 // Detection of options that npm consumed instead of passing them on, as in `npm start --base-port 9000` without `--`.
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { npmFlagsError } from '../src/common/npm-flags.js';
+import { npmFlagsError } from '../src/common/npm-flags.ts';
 
 const program = new Command();
 program.command('demo').option('--base-port <port>').option('--json').option('--prefix <prefix>');

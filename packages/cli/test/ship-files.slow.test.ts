@@ -17,10 +17,10 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { BatchReader } from '../src/ship/files/batch-reader.js';
-import { FileTracker } from '../src/ship/files/file-tracker.js';
-import type { ReadOptions } from '../src/ship/files/record-reader.js';
-import type { ShipState } from '../src/ship/files/state-directory.js';
+import { BatchReader } from '../src/ship/files/batch-reader.ts';
+import { FileTracker } from '../src/ship/files/file-tracker.ts';
+import type { ReadOptions } from '../src/ship/files/record-reader.ts';
+import type { ShipState } from '../src/ship/files/state-directory.ts';
 
 const MIB = 1024 * 1024;
 let folder: TemporaryFolder;

@@ -5,8 +5,8 @@ import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, expect, test, vi } from 'vitest';
-import { BANNER, RandomLogs } from './support/random-logs.js';
-import { SteppedShipper, type Stored } from './support/stepped-shipper.js';
+import { BANNER, RandomLogs } from './support/random-logs.ts';
+import { SteppedShipper, type Stored } from './support/stepped-shipper.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path';
 import { checkPartitionName } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { logName, partitionFor } from '../src/ship/files/partition-names.js';
+import { logName, partitionFor } from '../src/ship/files/partition-names.ts';
 
 const partitionOf = (file: string): string => partitionFor('{name}', logName(file));
 

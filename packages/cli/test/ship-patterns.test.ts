@@ -3,9 +3,9 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative, win32 } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { type Entry, glob } from '../src/ship/files/glob.js';
-import { matchPatterns } from '../src/ship/files/match-patterns.js';
-import { Unreadable } from '../src/ship/files/unreadable.js';
+import { type Entry, glob } from '../src/ship/files/glob.ts';
+import { matchPatterns } from '../src/ship/files/match-patterns.ts';
+import { Unreadable } from '../src/ship/files/unreadable.ts';
 
 const LOGS = ['a\\x2db/in\\ner/app.log', 'a\\x2db/o\\ne.log', 'other/app.log'];
 

@@ -15,7 +15,7 @@ import { join, sep } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { SteppedShipper, type Stored } from './support/stepped-shipper.js';
+import { SteppedShipper, type Stored } from './support/stepped-shipper.ts';
 
 let folder: TemporaryFolder;
 const at = (name: string): string => join(folder.path, name);

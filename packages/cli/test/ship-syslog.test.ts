@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { eventually } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
-import { MESSAGE_BYTES_MAX, SyslogFramer } from '../src/ship/syslog/framing.js';
-import { listen } from '../src/ship/syslog/listeners.js';
-import { MessageQueue } from '../src/ship/syslog/message-queue.js';
+import { MESSAGE_BYTES_MAX, SyslogFramer } from '../src/ship/syslog/framing.ts';
+import { listen } from '../src/ship/syslog/listeners.ts';
+import { MessageQueue } from '../src/ship/syslog/message-queue.ts';
 
 const TCP = { protocol: 'tcp', host: '127.0.0.1', port: 0, tls: undefined };
 

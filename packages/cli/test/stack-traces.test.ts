@@ -3,9 +3,9 @@
 import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { LineJoiner, type Multiline } from '../src/records/line-joiner.js';
-import { isStackFrame } from '../src/records/stack-traces.js';
-import { type CutOptions, cutRecords } from '../src/ship/files/cut-records.js';
+import { LineJoiner, type Multiline } from '../src/records/line-joiner.ts';
+import { isStackFrame } from '../src/records/stack-traces.ts';
+import { type CutOptions, cutRecords } from '../src/ship/files/cut-records.ts';
 
 const FAILED = '2026-12-28 14:01:02 ERROR Checkout failed';
 const PYTHON = 'Traceback (most recent call last):\n  File "a.py", line 4, in pay\n    charge()\n';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { printRows, Table } from '../src/terminal/table.js';
+import { printRows, Table } from '../src/terminal/table.ts';
 
 const { isTTY } = process.stdout;
 

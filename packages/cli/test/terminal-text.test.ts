@@ -1,7 +1,7 @@
 // Stored text cannot control the terminal, and escaped JSON keeps its meaning.
 import { expect, test } from 'vitest';
-import { rawValue, shownValue, valueForPerson } from '../src/records/shown-value.js';
-import { safeJson, safeText } from '../src/terminal/terminal-text.js';
+import { rawValue, shownValue, valueForPerson } from '../src/records/shown-value.ts';
+import { safeJson, safeText } from '../src/terminal/terminal-text.ts';
 
 const ALL_LOW = String.fromCodePoint(...Array.from({ length: 0x100 }, (_, code) => code));
 const TURNED = 'a\u202eb\u2066c\u200f\u061c\u2028';

@@ -1,7 +1,7 @@
 // Waiting for repair jobs while they run, finish and are evicted from the nodes' lists.
 import { expect, test } from 'vitest';
-import type { ShownJob } from '../src/operating/jobs.js';
-import { waitForJobs } from '../src/operating/wait-for-jobs.js';
+import type { ShownJob } from '../src/operating/jobs.ts';
+import { waitForJobs } from '../src/operating/wait-for-jobs.ts';
 
 function job(id: string, status: ShownJob['status']): ShownJob {
   const isOpen = status === 'PENDING' || status === 'RUNNING';

@@ -1,8 +1,8 @@
 // The output of `mendlog query` marks rows whose time is the write time, because the line has no timestamp. It does
 // so only on a terminal.
 import { afterEach, expect, test, vi } from 'vitest';
-import { RowLines } from '../src/search/row-lines.js';
-import { OutputLines } from '../src/terminal/output-lines.js';
+import { RowLines } from '../src/search/row-lines.ts';
+import { OutputLines } from '../src/terminal/output-lines.ts';
 
 const { isTTY } = process.stdout;
 

@@ -10,11 +10,11 @@ import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { ReadyOptions } from '@mendlog/transport/waiting';
 import { systemNetwork } from '@mendlog/transport/websocket';
-import { ClusterAdmin } from './admin/cluster-admin.js';
-import { clusterHealth, clusterReady } from './admin/cluster-health.js';
-import { ensurePartition } from './admin/ensure-partition.js';
-import { type ErasedMatches, type EraseMatchesOptions, eraseMatches } from './admin/erase.js';
-import { PartitionAdmin } from './admin/partition-admin.js';
+import { ClusterAdmin } from './admin/cluster-admin.ts';
+import { clusterHealth, clusterReady } from './admin/cluster-health.ts';
+import { ensurePartition } from './admin/ensure-partition.ts';
+import { type ErasedMatches, type EraseMatchesOptions, eraseMatches } from './admin/erase.ts';
+import { PartitionAdmin } from './admin/partition-admin.ts';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
@@ -23,8 +23,8 @@ import {
   type ListPartitionsOptions,
   type PartitionDetails,
   type PartitionTotals,
-} from './admin/partition-options.js';
-import { RetentionAdmin } from './admin/retention-admin.js';
+} from './admin/partition-options.ts';
+import { RetentionAdmin } from './admin/retention-admin.ts';
 import {
   type CreatedToken,
   type CreateTokenOptions,
@@ -32,26 +32,26 @@ import {
   TOKEN_OPTION_NAMES,
   type Token,
   TokenAdmin,
-} from './admin/token-admin.js';
-import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.js';
-import { ConditionalWrites } from './conditions/conditional-writes.js';
-import type { CircuitEvent } from './connections/circuit-breaker.js';
-import { type LocalNode, NodePool } from './connections/node-pool.js';
-import type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';
-import { ConsumerAdmin } from './consumers/consumer-admin.js';
-import { ConsumerGroup } from './consumers/consumer-group.js';
-import { type ConsumePatternOptions, groupSettings } from './consumers/group-options.js';
-import { runningConsumersOf } from './consumers/running-consumers.js';
-import { copyOptions } from './copy-options.js';
-import { type ConsumedRecord, Partition } from './partition.js';
-import { batchingIdReads } from './reads/id-read-batcher.js';
-import { KeyReadBatcher } from './reads/key-read-batcher.js';
-import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.js';
-import { type AppendRetries, DEFAULT_RETRIES } from './writes/append-retries.js';
-import { KeyedAppends } from './writes/keyed-appends.js';
-import { PendingWrites } from './writes/pending-writes.js';
-import { SeenCounters } from './writes/seen-counters.js';
-import { WriteBatcher } from './writes/write-batcher.js';
+} from './admin/token-admin.ts';
+import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.ts';
+import { ConditionalWrites } from './conditions/conditional-writes.ts';
+import type { CircuitEvent } from './connections/circuit-breaker.ts';
+import { type LocalNode, NodePool } from './connections/node-pool.ts';
+import type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.ts';
+import { ConsumerAdmin } from './consumers/consumer-admin.ts';
+import { ConsumerGroup } from './consumers/consumer-group.ts';
+import { type ConsumePatternOptions, groupSettings } from './consumers/group-options.ts';
+import { runningConsumersOf } from './consumers/running-consumers.ts';
+import { copyOptions } from './copy-options.ts';
+import { type ConsumedRecord, Partition } from './partition.ts';
+import { batchingIdReads } from './reads/id-read-batcher.ts';
+import { KeyReadBatcher } from './reads/key-read-batcher.ts';
+import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.ts';
+import { type AppendRetries, DEFAULT_RETRIES } from './writes/append-retries.ts';
+import { KeyedAppends } from './writes/keyed-appends.ts';
+import { PendingWrites } from './writes/pending-writes.ts';
+import { SeenCounters } from './writes/seen-counters.ts';
+import { WriteBatcher } from './writes/write-batcher.ts';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {

@@ -1,7 +1,7 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 import { isDeepStrictEqual, types } from 'node:util';
 import { exactJson, MendlogError, parseExactJson } from '@mendlog/core';
-import { schemaIssues } from './schema-issues.js';
+import { schemaIssues } from './schema-issues.ts';
 
 /** Converts a partition's values to and from the bytes that are stored. */
 export interface Codec<T, Input = T> {

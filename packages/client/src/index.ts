@@ -28,8 +28,8 @@ export type {
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace, VersionRun } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
-export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.js';
-export type { ErasedMatches, EraseMatchesOptions, EraseOptions, EraseReceipt } from './admin/erase.js';
+export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.ts';
+export type { ErasedMatches, EraseMatchesOptions, EraseOptions, EraseReceipt } from './admin/erase.ts';
 export type {
   ChangeOptions,
   CreatePartitionOptions,
@@ -38,11 +38,11 @@ export type {
   PartitionDetails,
   PartitionTotals,
   UpdateOptions,
-} from './admin/partition-options.js';
-export type { ProofOptions, VerifyOptions } from './admin/proof-calls.js';
-export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.js';
-export type { CreatedToken, CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.js';
-export type { WipeOptions } from './admin/wipe.js';
+} from './admin/partition-options.ts';
+export type { ProofOptions, VerifyOptions } from './admin/proof-calls.ts';
+export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.ts';
+export type { CreatedToken, CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.ts';
+export type { WipeOptions } from './admin/wipe.ts';
 export type {
   AppendOptions,
   CallOptions,
@@ -51,19 +51,19 @@ export type {
   ScanOptions,
   WriteAllOptions,
   WriteOptions,
-} from './call-options.js';
-export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
-export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.js';
-export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.js';
-export type { LocalNode } from './connections/node-pool.js';
-export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';
-export type { ConsumeOptions } from './consumers/consume-options.js';
-export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
-export type { ConsumePatternOptions } from './consumers/group-options.js';
-export type { ConsumedRecord, Partition, TailedRecord } from './partition.js';
-export type { ReadRecord } from './reads/record-decoder.js';
-export type { Entry } from './reads/record-listings.js';
-export type { QueryOptions, SearchHit, SearchOptions } from './reads/search.js';
-export type { TailOptions } from './reads/tail-options.js';
-export { AppendAllError, type WriteSettled } from './writes/settled-writes.js';
-export type { WriteResult } from './writes/write-run.js';
+} from './call-options.ts';
+export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.ts';
+export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.ts';
+export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.ts';
+export type { LocalNode } from './connections/node-pool.ts';
+export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.ts';
+export type { ConsumeOptions } from './consumers/consume-options.ts';
+export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.ts';
+export type { ConsumePatternOptions } from './consumers/group-options.ts';
+export type { ConsumedRecord, Partition, TailedRecord } from './partition.ts';
+export type { ReadRecord } from './reads/record-decoder.ts';
+export type { Entry } from './reads/record-listings.ts';
+export type { QueryOptions, SearchHit, SearchOptions } from './reads/search.ts';
+export type { TailOptions } from './reads/tail-options.ts';
+export { AppendAllError, type WriteSettled } from './writes/settled-writes.ts';
+export type { WriteResult } from './writes/write-run.ts';

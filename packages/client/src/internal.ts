@@ -1,10 +1,10 @@
 /** For the other packages of Mendlog. Not a public API. */
 
-export { checkEraseFilter, noMatchWarning, substringFilterOf } from './admin/erase.js';
-export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.js';
-export type { NodePool } from './connections/node-pool.js';
-export { checkedPatterns } from './consumers/group-options.js';
-export { SerialLog } from './reads/serial-log.js';
-export { appendBatch, appendUnkeyed } from './writes/append-batch.js';
-export type { AppendRetries } from './writes/append-retries.js';
-export { outcomesOf } from './writes/settled-writes.js';
+export { checkEraseFilter, noMatchWarning, substringFilterOf } from './admin/erase.ts';
+export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.ts';
+export type { NodePool } from './connections/node-pool.ts';
+export { checkedPatterns } from './consumers/group-options.ts';
+export { SerialLog } from './reads/serial-log.ts';
+export { appendBatch, appendUnkeyed } from './writes/append-batch.ts';
+export type { AppendRetries } from './writes/append-retries.ts';
+export { outcomesOf } from './writes/settled-writes.ts';

@@ -34,10 +34,10 @@ import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
 import { uidOf } from '@mendlog/transport/record-uid';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import { type EraseOptions, eraseVersions, expectNoKeys } from './admin/erase.js';
-import type { PartitionAdmin } from './admin/partition-admin.js';
-import type { UpdateOptions } from './admin/partition-options.js';
-import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from './admin/partition-options.js';
+import { type EraseOptions, eraseVersions, expectNoKeys } from './admin/erase.ts';
+import type { PartitionAdmin } from './admin/partition-admin.ts';
+import type { UpdateOptions } from './admin/partition-options.ts';
+import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from './admin/partition-options.ts';
 import {
   type AppendOptions,
   type CallOptions,
@@ -48,31 +48,31 @@ import {
   type ScanOptions,
   type WriteAllOptions,
   type WriteOptions,
-} from './call-options.js';
-import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.js';
-import type { ConditionalWrites } from './conditions/conditional-writes.js';
-import { modifyOnce } from './conditions/modify-once.js';
-import type { NodePool } from './connections/node-pool.js';
-import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
-import { consume } from './consumers/consume.js';
-import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
-import { runningConsumersOf } from './consumers/running-consumers.js';
-import { copyOptions } from './copy-options.js';
-import { abortableIterator } from './reads/abortable-iterator.js';
-import { flattenPages } from './reads/flatten-pages.js';
-import type { ReadById } from './reads/id-read-batcher.js';
-import type { KeyReadBatcher } from './reads/key-read-batcher.js';
-import { type ReadRecord, RecordDecoder } from './reads/record-decoder.js';
-import { type Entry, listEntries, type RecordSource, scanRecords } from './reads/record-listings.js';
-import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.js';
-import { schemaIssues } from './schema-issues.js';
-import type { KeyedAppends } from './writes/keyed-appends.js';
-import type { PendingWrites } from './writes/pending-writes.js';
-import type { SeenCounters } from './writes/seen-counters.js';
-import { allStored, expectAllStored, settled, type WriteSettled } from './writes/settled-writes.js';
-import type { WriteBatcher } from './writes/write-batcher.js';
-import { failAs } from './writes/write-errors.js';
-import type { WriteHow, WriteResult } from './writes/write-run.js';
+} from './call-options.ts';
+import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.ts';
+import type { ConditionalWrites } from './conditions/conditional-writes.ts';
+import { modifyOnce } from './conditions/modify-once.ts';
+import type { NodePool } from './connections/node-pool.ts';
+import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.ts';
+import { consume } from './consumers/consume.ts';
+import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.ts';
+import { runningConsumersOf } from './consumers/running-consumers.ts';
+import { copyOptions } from './copy-options.ts';
+import { abortableIterator } from './reads/abortable-iterator.ts';
+import { flattenPages } from './reads/flatten-pages.ts';
+import type { ReadById } from './reads/id-read-batcher.ts';
+import type { KeyReadBatcher } from './reads/key-read-batcher.ts';
+import { type ReadRecord, RecordDecoder } from './reads/record-decoder.ts';
+import { type Entry, listEntries, type RecordSource, scanRecords } from './reads/record-listings.ts';
+import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.ts';
+import { schemaIssues } from './schema-issues.ts';
+import type { KeyedAppends } from './writes/keyed-appends.ts';
+import type { PendingWrites } from './writes/pending-writes.ts';
+import type { SeenCounters } from './writes/seen-counters.ts';
+import { allStored, expectAllStored, settled, type WriteSettled } from './writes/settled-writes.ts';
+import type { WriteBatcher } from './writes/write-batcher.ts';
+import { failAs } from './writes/write-errors.ts';
+import type { WriteHow, WriteResult } from './writes/write-run.ts';
 
 /** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
 export type ConsumedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {

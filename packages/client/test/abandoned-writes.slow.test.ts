@@ -3,12 +3,12 @@ import { draftOf, LIMITS, MendlogError } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { poolOf } from '../src/client.js';
-import { type ClientOptions, createClient } from '../src/index.js';
-import { ABANDONED_KEYS_MAX, AbandonedKeys } from '../src/writes/abandoned-keys.js';
-import { LIMIT_REFUSALS_MAX } from '../src/writes/head-limits.js';
-import { SeenCounters } from '../src/writes/seen-counters.js';
-import { WriteRun } from '../src/writes/write-run.js';
+import { poolOf } from '../src/client.ts';
+import { type ClientOptions, createClient } from '../src/index.ts';
+import { ABANDONED_KEYS_MAX, AbandonedKeys } from '../src/writes/abandoned-keys.ts';
+import { LIMIT_REFUSALS_MAX } from '../src/writes/head-limits.ts';
+import { SeenCounters } from '../src/writes/seen-counters.ts';
+import { WriteRun } from '../src/writes/write-run.ts';
 
 const cluster = await BareCluster.start();
 const gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });

@@ -10,8 +10,8 @@ import {
   jsonCodec,
   type MendlogError,
   textCodec,
-} from '../src/index.js';
-import { outcomesOf } from '../src/internal.js';
+} from '../src/index.ts';
+import { outcomesOf } from '../src/internal.ts';
 
 const folder = temporaryFolder();
 let node: MendlogNode;

@@ -3,7 +3,7 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { CircuitBreaker } from '../src/connections/circuit-breaker.js';
+import { CircuitBreaker } from '../src/connections/circuit-breaker.ts';
 
 const fault = new MendlogError('UNAVAILABLE', 'cut off');
 

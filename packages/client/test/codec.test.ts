@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bytesCodec, jsonCodec, textCodec } from '../src/codec.js';
+import { bytesCodec, jsonCodec, textCodec } from '../src/codec.ts';
 
 describe('codec', () => {
   it('json: a value round-trips, and a schema validates in both directions', () => {

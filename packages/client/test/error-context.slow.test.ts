@@ -3,7 +3,7 @@
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { expect, test } from 'vitest';
-import { type Client, createClient, MendlogError, type Partition } from '../src/index.js';
+import { type Client, createClient, MendlogError, type Partition } from '../src/index.ts';
 
 type Call = (partition: Partition<unknown>, options: { signal?: AbortSignal }) => Promise<unknown>;
 

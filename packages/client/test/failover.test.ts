@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { Failover } from '../src/connections/failover.js';
-import { SlowLinks } from '../src/connections/slow-links.js';
+import { Failover } from '../src/connections/failover.ts';
+import { SlowLinks } from '../src/connections/slow-links.ts';
 
 test.each([
   { afterMs: 600, moves: 0 },

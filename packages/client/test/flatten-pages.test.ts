@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { flattenPages } from '../src/reads/flatten-pages.js';
+import { flattenPages } from '../src/reads/flatten-pages.ts';
 
 /** An error among the values is thrown. */
 function reading(...lists: (number | Error)[][]) {

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { HandlerAttempt } from '../src/consumers/handler-attempt.js';
+import { HandlerAttempt } from '../src/consumers/handler-attempt.ts';
 
 test('handler: after a stop, one that hangs is given up after 30 seconds', async () => {
   const [stop, lost] = [new AbortController(), new AbortController()];

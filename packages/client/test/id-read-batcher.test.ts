@@ -2,8 +2,8 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { NodePool } from '../src/connections/node-pool.js';
-import { batchingIdReads } from '../src/reads/id-read-batcher.js';
+import type { NodePool } from '../src/connections/node-pool.ts';
+import { batchingIdReads } from '../src/reads/id-read-batcher.ts';
 
 /** A node that can read all records but one. */
 function poolWithout(lost: string): { readonly pool: NodePool; readonly requests: string[][] } {

@@ -5,8 +5,8 @@ import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { LineShipper } from '../src/pino/line-shipper.js';
-import { type Line, RENEW_MS, Spool } from '../src/pino/spool.js';
+import { LineShipper } from '../src/pino/line-shipper.ts';
+import { type Line, RENEW_MS, Spool } from '../src/pino/spool.ts';
 
 function newSpool(): Spool {
   const folder = temporaryFolder();

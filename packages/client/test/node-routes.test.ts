@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { routeTo } from '../src/connections/node-routes.js';
+import { routeTo } from '../src/connections/node-routes.ts';
 
 test('routes: an address that leads to another node is no route, since that node would reject the cursor', () => {
   const connection = { url: 'http://a', isOpen: true, isResponsive: true, node: 'b' };

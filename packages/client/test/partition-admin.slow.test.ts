@@ -5,7 +5,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Client, createClient } from '../src/index.js';
+import { type Client, createClient } from '../src/index.ts';
 
 let cluster: BareCluster;
 let client: Client;

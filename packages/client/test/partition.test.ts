@@ -14,8 +14,8 @@ import {
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { allValues } from '@mendlog/test-support/collect';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bytesCodec, type Client, createClient, textCodec } from '../src/index.js';
-import { outcomesOf } from '../src/internal.js';
+import { bytesCodec, type Client, createClient, textCodec } from '../src/index.ts';
+import { outcomesOf } from '../src/internal.ts';
 
 describe('partition', () => {
   let dataDir: string;

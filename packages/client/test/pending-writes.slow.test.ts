@@ -5,7 +5,7 @@ import { startCommand } from '@mendlog/test-support/command';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { expect, test } from 'vitest';
 
-const CLIENT = pathToFileURL(resolve(import.meta.dirname, '../dist/index.js'));
+const CLIENT = pathToFileURL(resolve(import.meta.dirname, '../src/index.ts'));
 
 test.each([
   'append(1)',

@@ -4,9 +4,9 @@ import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { NodePool } from '../src/connections/node-pool.js';
-import pinoTransport from '../src/pino/index.js';
-import { WriteBatcher } from '../src/writes/write-batcher.js';
+import { NodePool } from '../src/connections/node-pool.ts';
+import pinoTransport from '../src/pino/index.ts';
+import { WriteBatcher } from '../src/writes/write-batcher.ts';
 
 const LINES = ['"a"', '"b"', '"c"'];
 

@@ -2,10 +2,10 @@
 // their order.
 import { draftOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { NodeConnection } from '../src/connections/node-pool.js';
-import { PutOrder, STRICT_MS } from '../src/writes/put-order.js';
-import { REQUESTS_MAX, splitBatch } from '../src/writes/split-batch.js';
-import { WriteRun } from '../src/writes/write-run.js';
+import type { NodeConnection } from '../src/connections/node-pool.ts';
+import { PutOrder, STRICT_MS } from '../src/writes/put-order.ts';
+import { REQUESTS_MAX, splitBatch } from '../src/writes/split-batch.ts';
+import { WriteRun } from '../src/writes/write-run.ts';
 
 const A = {} as NodeConnection;
 const VERSION = { counter: 1, origin: '0k3v9x2m7q1ab', acks: 2 };

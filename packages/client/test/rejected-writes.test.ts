@@ -2,8 +2,8 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { NodeConnection } from '../src/connections/node-pool.js';
-import { RejectedWrites, type ReroutedWrite } from '../src/writes/rejected-writes.js';
+import type { NodeConnection } from '../src/connections/node-pool.ts';
+import { RejectedWrites, type ReroutedWrite } from '../src/writes/rejected-writes.ts';
 
 const NODE = {} as NodeConnection;
 

@@ -1,7 +1,7 @@
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { RequestPacer } from '../src/connections/request-pacer.js';
+import { RequestPacer } from '../src/connections/request-pacer.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -3,7 +3,7 @@
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
-import { type Client, createClient } from '../src/index.js';
+import { type Client, createClient } from '../src/index.ts';
 
 const TRIES_MAX = 50;
 const LARGE = 'x'.repeat(500_000);

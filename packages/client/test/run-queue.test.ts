@@ -3,10 +3,10 @@
 import { draftOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { queueBounds } from '../src/connections/backpressure.js';
-import { RequestPacer } from '../src/connections/request-pacer.js';
-import { RunQueue } from '../src/writes/run-queue.js';
-import { WriteRun } from '../src/writes/write-run.js';
+import { queueBounds } from '../src/connections/backpressure.ts';
+import { RequestPacer } from '../src/connections/request-pacer.ts';
+import { RunQueue } from '../src/writes/run-queue.ts';
+import { WriteRun } from '../src/writes/write-run.ts';
 
 /** A queue with one run, added at time 0. */
 function queueWith(records: number): RunQueue {

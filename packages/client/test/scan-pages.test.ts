@@ -1,7 +1,7 @@
 import { encodeFrame, LIMITS, VERSION_HIGHEST, VERSION_LOWEST, type VersionRange } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { scanPages } from '../src/reads/scan-pages.js';
+import { scanPages } from '../src/reads/scan-pages.ts';
 
 const ORIGIN = '0000000000001';
 const RECORDS = 12_000;

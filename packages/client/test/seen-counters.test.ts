@@ -1,6 +1,6 @@
 // The highest counter that a client has seen in each partition, which keeps its later writes ordered after it.
 import { expect, test } from 'vitest';
-import { SeenCounters } from '../src/writes/seen-counters.js';
+import { SeenCounters } from '../src/writes/seen-counters.ts';
 
 test('seen counters: keeps the highest counter of the latest 65,536 partitions', () => {
   const seen = new SeenCounters();

@@ -5,8 +5,8 @@ import { MendlogError } from '@mendlog/core';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { LineShipper } from '../src/pino/line-shipper.js';
-import { type Line, Spool } from '../src/pino/spool.js';
+import { LineShipper } from '../src/pino/line-shipper.ts';
+import { type Line, Spool } from '../src/pino/spool.ts';
 
 const LINES: Line[] = ['a', 'é \u2028', 'c'].map((text, i) => ({
   bytes: Buffer.from(text),

@@ -2,10 +2,10 @@ import { draftOf } from '@mendlog/core';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { NodePool } from '../src/connections/node-pool.js';
-import { DEFAULT_RETRIES } from '../src/writes/append-retries.js';
-import { SeenCounters } from '../src/writes/seen-counters.js';
-import { WriteBatcher } from '../src/writes/write-batcher.js';
+import type { NodePool } from '../src/connections/node-pool.ts';
+import { DEFAULT_RETRIES } from '../src/writes/append-retries.ts';
+import { SeenCounters } from '../src/writes/seen-counters.ts';
+import { WriteBatcher } from '../src/writes/write-batcher.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

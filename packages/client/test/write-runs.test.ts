@@ -15,12 +15,12 @@ import {
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodePool } from '../src/connections/node-pool.js';
-import { DEFAULT_RETRIES } from '../src/writes/append-retries.js';
-import { BATCH_BYTES_TARGET } from '../src/writes/run-queue.js';
-import { SeenCounters } from '../src/writes/seen-counters.js';
-import { WriteBatcher } from '../src/writes/write-batcher.js';
-import type { WriteHow } from '../src/writes/write-run.js';
+import type { NodePool } from '../src/connections/node-pool.ts';
+import { DEFAULT_RETRIES } from '../src/writes/append-retries.ts';
+import { BATCH_BYTES_TARGET } from '../src/writes/run-queue.ts';
+import { SeenCounters } from '../src/writes/seen-counters.ts';
+import { WriteBatcher } from '../src/writes/write-batcher.ts';
+import type { WriteHow } from '../src/writes/write-run.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 beforeEach(() => {

@@ -3,28 +3,28 @@
  * own.
  */
 
-export { preferenceList, rankedMembers } from './cluster/placement.js';
-export { type Backoff, backoffMs } from './common/backoff.js';
-export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.js';
-export { BufferViews } from './common/buffer-views.js';
-export { compareBytes } from './common/bytes.js';
-export { chunksOf, groupValues } from './common/collections.js';
-export { compressionOf } from './common/compressed-file.js';
-export { cursorPages } from './common/cursor-pages.js';
-export { exactJson, parseExactJson } from './common/exact-json.js';
-export { forEachConcurrently } from './common/for-each-concurrently.js';
-export { isForeignFile } from './common/foreign-files.js';
-export { LIMITS } from './common/limits.js';
-export { type LruCache, lruCache } from './common/lru-cache.js';
-export { adviceForName, nearestName, similarName } from './common/nearest-name.js';
-export { checkNames, namesOf } from './common/option-names.js';
-export { encodingOf, type TextEncoding, textOf } from './common/read-text.js';
-export { RELEASE_VERSION } from './common/release-version.js';
-export { RetryBudget } from './common/retry-budget.js';
-export { type DecodedSecret, decodeSecret } from './common/secret-decoding.js';
-export { characterStart, partsOf } from './common/split-value.js';
-export { UNITS_MS } from './common/time-units.js';
-export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.js';
+export { preferenceList, rankedMembers } from './cluster/placement.ts';
+export { type Backoff, backoffMs } from './common/backoff.ts';
+export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.ts';
+export { BufferViews } from './common/buffer-views.ts';
+export { compareBytes } from './common/bytes.ts';
+export { chunksOf, groupValues } from './common/collections.ts';
+export { compressionOf } from './common/compressed-file.ts';
+export { cursorPages } from './common/cursor-pages.ts';
+export { exactJson, parseExactJson } from './common/exact-json.ts';
+export { forEachConcurrently } from './common/for-each-concurrently.ts';
+export { isForeignFile } from './common/foreign-files.ts';
+export { LIMITS } from './common/limits.ts';
+export { type LruCache, lruCache } from './common/lru-cache.ts';
+export { adviceForName, nearestName, similarName } from './common/nearest-name.ts';
+export { checkNames, namesOf } from './common/option-names.ts';
+export { encodingOf, type TextEncoding, textOf } from './common/read-text.ts';
+export { RELEASE_VERSION } from './common/release-version.ts';
+export { RetryBudget } from './common/retry-budget.ts';
+export { type DecodedSecret, decodeSecret } from './common/secret-decoding.ts';
+export { characterStart, partsOf } from './common/split-value.ts';
+export { UNITS_MS } from './common/time-units.ts';
+export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.ts';
 export {
   CELL_BYTES,
   type DigestKernel,
@@ -34,7 +34,7 @@ export {
   ROW_BYTES,
   symbolsBytesMax,
   TAG_BYTES,
-} from './digest/kernel.js';
+} from './digest/kernel.ts';
 export {
   ALL_COUNTERS,
   allRows,
@@ -46,16 +46,16 @@ export {
   rowIndexOf,
   rowSpan,
   segmentCounters,
-} from './digest/layout.js';
+} from './digest/layout.ts';
 export {
   checkMerkleOptions,
   digestSegmentsPerLeaf,
   MERKLE_DEFAULT,
   MERKLE_DEPTH_MAX,
   type MerkleOptions,
-} from './digest/merkle-layout.js';
-export { rowCount } from './digest/row-count.js';
-export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-and-http-statuses.js';
+} from './digest/merkle-layout.ts';
+export { rowCount } from './digest/row-count.ts';
+export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-and-http-statuses.ts';
 export {
   drainingError,
   type ErrorDetails,
@@ -66,24 +66,24 @@ export {
   reasonOf,
   toMendlogError,
   unlessUnreachable,
-} from './errors/mendlog-error.js';
+} from './errors/mendlog-error.ts';
 export {
   type LostRecord,
   refuseGap,
   refuseLoss,
   type TailGap,
-} from './errors/missed-records.js';
-export { causeOf, codeOf, messageOf } from './errors/thrown.js';
-export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.js';
-export { checkCursor } from './ports/arrival-cursor.js';
-export { ArrivalListeners } from './ports/arrival-listeners.js';
-export { type CompleteStore, completeStore } from './ports/complete-store.js';
-export { corruptVersionsAround, damagedBlocks } from './ports/damaged-blocks.js';
-export { DISK_TROUBLES, type DiskTrouble } from './ports/disk-trouble.js';
-export type { Lineage } from './ports/lineage.js';
-export { type MembershipNote, NO_NOTES, type NodeNotes } from './ports/node-metadata.js';
-export type { RecordSource } from './ports/record-source.js';
-export { candidatesFor, type RequiredTokens } from './ports/required-tokens.js';
+} from './errors/missed-records.ts';
+export { causeOf, codeOf, messageOf } from './errors/thrown.ts';
+export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.ts';
+export { checkCursor } from './ports/arrival-cursor.ts';
+export { ArrivalListeners } from './ports/arrival-listeners.ts';
+export { type CompleteStore, completeStore } from './ports/complete-store.ts';
+export { corruptVersionsAround, damagedBlocks } from './ports/damaged-blocks.ts';
+export { DISK_TROUBLES, type DiskTrouble } from './ports/disk-trouble.ts';
+export type { Lineage } from './ports/lineage.ts';
+export { type MembershipNote, NO_NOTES, type NodeNotes } from './ports/node-metadata.ts';
+export type { RecordSource } from './ports/record-source.ts';
+export { candidatesFor, type RequiredTokens } from './ports/required-tokens.ts';
 export type {
   AgreedRow,
   ApplyResult,
@@ -107,7 +107,7 @@ export type {
   TailRecord,
   TimeRanges,
   TombstoneTotals,
-} from './ports/store.js';
+} from './ports/store.ts';
 export type {
   BlockExtent,
   BlockShipping,
@@ -126,16 +126,16 @@ export type {
   Shipment,
   StoreIntegrity,
   StoreUsage,
-} from './ports/store-extensions.js';
-export { WIPE_STEPS, type WipeProgress } from './ports/store-extensions.js';
-export type { TimeWindow } from './ports/time-window.js';
+} from './ports/store-extensions.ts';
+export { WIPE_STEPS, type WipeProgress } from './ports/store-extensions.ts';
+export type { TimeWindow } from './ports/time-window.ts';
 export {
   type AppendClaim,
   findAppendClaim,
   packAppendClaims,
   unpackAppendClaims,
-} from './protocol/append-claims.js';
-export { KEY_CLAIM_BYTES, type KeyState, packKeyStates, unpackKeyStates } from './protocol/key-claims.js';
+} from './protocol/append-claims.ts';
+export { KEY_CLAIM_BYTES, type KeyState, packKeyStates, unpackKeyStates } from './protocol/key-claims.ts';
 export {
   compareTags,
   LISTING_ENTRY_BYTES,
@@ -145,8 +145,8 @@ export {
   rangeBehind,
   rangeOfCounters,
   type VersionRange,
-} from './protocol/listing.js';
-export { type Loaded, NOTHING_LOADED, sumOfLoads } from './protocol/loaded.js';
+} from './protocol/listing.ts';
+export { type Loaded, NOTHING_LOADED, sumOfLoads } from './protocol/loaded.ts';
 export {
   type DraftGroup,
   type DraftRun,
@@ -163,18 +163,18 @@ export {
   packItems,
   packRuns,
   viewOrEncodePacked,
-} from './protocol/packed.js';
-export { mayKeep, noteReceived } from './protocol/received-buffers.js';
-export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.js';
+} from './protocol/packed.ts';
+export { mayKeep, noteReceived } from './protocol/received-buffers.ts';
+export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.ts';
 export {
   AppendKeys,
   draftsOfAttempt,
   newAppendDraft,
   newAppendDrafts,
   newAppendKey,
-} from './record/append-keys.js';
-export { checkCounterJump } from './record/counter-jump.js';
-export { eachKeyOnce, HELD_KEYS_BYTES_MAX, heldBytesOf, YieldedKeys } from './record/each-key-once.js';
+} from './record/append-keys.ts';
+export { checkCounterJump } from './record/counter-jump.ts';
+export { eachKeyOnce, HELD_KEYS_BYTES_MAX, heldBytesOf, YieldedKeys } from './record/each-key-once.ts';
 export {
   type ErasedRecord,
   type Eraser,
@@ -185,10 +185,10 @@ export {
   versionKey,
   victimOf,
   withoutErasers,
-} from './record/eraser.js';
-export { EraserSet } from './record/eraser-set.js';
-export { expectSameRecord, ImportConflicts } from './record/import-conflict.js';
-export { type KeyRange, keyRangeOf } from './record/key-pages.js';
+} from './record/eraser.ts';
+export { EraserSet } from './record/eraser-set.ts';
+export { expectSameRecord, ImportConflicts } from './record/import-conflict.ts';
+export { type KeyRange, keyRangeOf } from './record/key-pages.ts';
 export {
   endsRun,
   joinDigests,
@@ -198,7 +198,7 @@ export {
   pageOfKeys,
   RUN_BITS,
   type TombstoneRun,
-} from './record/key-scan.js';
+} from './record/key-scan.ts';
 export {
   checkPartitionName,
   isSerialPartition,
@@ -206,8 +206,8 @@ export {
   PARTITION_NAME_RULE,
   placedAs,
   STORED_NAME_PATTERN,
-} from './record/partition-name.js';
-export { RecentVersions } from './record/recent-versions.js';
+} from './record/partition-name.ts';
+export { RecentVersions } from './record/recent-versions.ts';
 export {
   appendKeyOf,
   checkFrame,
@@ -242,7 +242,7 @@ export {
   unstampDraft,
   writeDraft,
   writeDraftFloor,
-} from './record/record.js';
+} from './record/record.ts';
 export {
   APPEND_KEY_BYTES,
   APPEND_NAMESPACE,
@@ -253,7 +253,7 @@ export {
   PUT_NAMESPACE,
   putKey,
   type RecordKey,
-} from './record/record-key.js';
+} from './record/record-key.ts';
 export {
   compareVersions,
   formatVersion,
@@ -273,5 +273,5 @@ export {
   versionAfter,
   versionBefore,
   writeVersion,
-} from './record/version.js';
-export { prefixDigest } from './repair/anti-entropy/prefix-digest.js';
+} from './record/version.ts';
+export { prefixDigest } from './repair/anti-entropy/prefix-digest.ts';

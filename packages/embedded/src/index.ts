@@ -7,7 +7,7 @@ import {
   type LoneNodeOptions,
   type NodeOptions,
 } from '@mendlog/node';
-import { keepBundleCheck } from './bundle-check.js';
+import { keepBundleCheck } from './bundle-check.ts';
 
 /** A running node, returned by `createNode()`. */
 export interface MendlogNode extends BareNode {

@@ -7,8 +7,8 @@ import type { GrantedAccess, HandlerOptions } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createClient as createBrowserClient } from '../../browser/dist/index.js';
-import { createNode, type MendlogNode } from '../dist/index.js';
+import { createClient as createBrowserClient } from '../../browser/src/index.ts';
+import { createNode, type MendlogNode } from '../src/index.ts';
 
 const secret = 'the secret of this node';
 const READER: GrantedAccess = { name: 'ann', read: ['audit'] };

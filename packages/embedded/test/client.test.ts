@@ -1,6 +1,6 @@
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { createNode } from '../src/index.js';
+import { createNode } from '../src/index.ts';
 
 test('node.client: clients close independently, and closing the node closes them all', async () => {
   using folder = temporaryFolder();

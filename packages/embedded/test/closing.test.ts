@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { createNode } from '../dist/index.js';
+import { createNode } from '../src/index.ts';
 
 test.each(['its client is already closing', 'it writes through another client'])(
   'close: a node lets a handler finish and commit (%s)',

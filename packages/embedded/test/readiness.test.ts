@@ -7,7 +7,7 @@ import { poolOf } from '@mendlog/client/internal';
 import { freePort } from '@mendlog/node/free-ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
-import { createNode } from '../dist/index.js';
+import { createNode } from '../src/index.ts';
 
 test('ready: nodes, clients and ensurePartition wait for a quorum, and say what is missing (n=3)', async () => {
   const folder = temporaryFolder();

@@ -4,7 +4,7 @@ import { allValues } from '@mendlog/test-support/collect';
 import { draftsOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { createNode } from '../src/index.js';
+import { createNode } from '../src/index.ts';
 
 const FOUR = [1, 2, 3, 4];
 

@@ -5,9 +5,9 @@
 
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import init, * as glue from '../wasm/kernel.js';
-import { kernelOf } from './kernel-module.js';
+import { kernelOf } from './kernel-module.ts';
 
-export { partitionKey, partitionTreeKey, TAG_KEY_CONTEXT, TREE_KEY_CONTEXT } from './keys.js';
+export { partitionKey, partitionTreeKey, TAG_KEY_CONTEXT, TREE_KEY_CONTEXT } from './keys.ts';
 
 export interface FetchKernelOptions {
   /** Forces the non-SIMD build. By default, SIMD is used if the browser supports it. */

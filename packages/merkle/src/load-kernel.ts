@@ -6,8 +6,8 @@
 
 import { crc32 } from 'node:zlib';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
-import { loadAddon, loadNativeKernel } from './native-kernel.js';
-import { loadWasmKernel } from './wasm-kernel.js';
+import { loadAddon, loadNativeKernel } from './native-kernel.ts';
+import { loadWasmKernel } from './wasm-kernel.ts';
 
 type Crc32 = (bytes: Uint8Array, seed: number) => number;
 

@@ -9,7 +9,7 @@
 
 import { createRequire } from 'node:module';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
-import { type KernelModule, kernelOf } from './kernel-module.js';
+import { type KernelModule, kernelOf } from './kernel-module.ts';
 
 /** The functions of the addon: those of the digest kernel, those of crates/search, and a checksum. */
 const CALLS = [

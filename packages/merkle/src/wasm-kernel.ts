@@ -7,8 +7,8 @@
 import { readFileSync } from 'node:fs';
 import { codeOf, type DigestKernel, MendlogError, messageOf } from '@mendlog/core';
 import * as glue from '../wasm/kernel.js';
-import { kernelOf } from './kernel-module.js';
-import { BUNDLE_REMEDY, WASM_FILE } from './wasm-file.js';
+import { kernelOf } from './kernel-module.ts';
+import { BUNDLE_REMEDY, WASM_FILE } from './wasm-file.ts';
 
 let loaded: DigestKernel | undefined;
 

@@ -1,8 +1,8 @@
 // All test vectors as checks, independent of how their files are read.
-import type { Case, Refusable } from './cases.js';
-import { digestCases as digest } from './digest-cases.js';
-import { sketchCases as sketch } from './sketch-cases.js';
-import { treeCases as tree } from './tree-cases.js';
+import type { Case, Refusable } from './cases.ts';
+import { digestCases as digest } from './digest-cases.ts';
+import { sketchCases as sketch } from './sketch-cases.ts';
+import { treeCases as tree } from './tree-cases.ts';
 
 /** `read` gives the text of a call's file. */
 export function allCases(read: (call: string) => string): Case[] {

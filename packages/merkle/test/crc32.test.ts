@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { loadCrc32 } from '../src/index.js';
+import { loadCrc32 } from '../src/index.ts';
 
 test('crc32: every kernel continues a checksum as zlib does', () => {
   const bytes = Uint8Array.from({ length: 5000 }, (_, i) => i * i);

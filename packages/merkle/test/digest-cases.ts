@@ -9,7 +9,7 @@ import {
   type Refusable,
   untouched,
   wentThrough,
-} from './cases.js';
+} from './cases.ts';
 
 /** The vectors of each call. Those with an `error` have no result. */
 export interface DigestVectors {

@@ -2,9 +2,9 @@
 import type { DigestKernel } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { expectAgreement, outcomeOf } from './agreement.js';
-import { hex } from './cases.js';
-import { KERNELS } from './vectors.js';
+import { expectAgreement, outcomeOf } from './agreement.ts';
+import { hex } from './cases.ts';
+import { KERNELS } from './vectors.ts';
 
 const words = (values: readonly bigint[]) => new Uint8Array(BigUint64Array.from(values).buffer);
 const word = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });

@@ -1,7 +1,7 @@
 // Every kernel produces the results of the vectors, and rejects the inputs that they mark as invalid.
 import { describe, expect, test } from 'vitest';
-import { expectUntouched, untouched } from './cases.js';
-import { CASES, KERNELS } from './vectors.js';
+import { expectUntouched, untouched } from './cases.ts';
+import { CASES, KERNELS } from './vectors.ts';
 
 const NO_UINT32 = [-1, 0.5, 2 ** 32, Number.NaN];
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { loadKernel, partitionKey, partitionTreeKey } from '../src/index.js';
-import { hex } from './cases.js';
-import { KERNELS } from './vectors.js';
+import { loadKernel, partitionKey, partitionTreeKey } from '../src/index.ts';
+import { hex } from './cases.ts';
+import { KERNELS } from './vectors.ts';
 
 const kernel = loadKernel();
 const secret = Uint8Array.from({ length: 32 }, (_, i) => i);

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { nativeBuild } from '@mendlog/test-support/native-build';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { loadKernel } from '../src/index.js';
+import { loadKernel } from '../src/index.ts';
 
 const built = nativeBuild().files.length > 0;
 let before: string | undefined;
@@ -44,7 +44,7 @@ test('loader: an unknown kernel is BAD_CONFIG (MENDLOG_KERNEL=fast)', () => {
 test.runIf(process.platform === 'linux')(
   'loader: a limit on address space is named, with a remedy that works',
   () => {
-    const program = `import { loadKernel } from '${new URL('../dist/index.js', import.meta.url)}';
+    const program = `import { loadKernel } from '${new URL('../src/index.ts', import.meta.url)}';
     try { console.log(loadKernel({ kind: 'wasm' }).kind); } catch (error) { console.log(error.message); }`;
     const load = (NODE_OPTIONS = '') =>
       spawnSync('sh', ['-c', 'ulimit -v 4000000 && exec "$0" --input-type=module', process.execPath], {

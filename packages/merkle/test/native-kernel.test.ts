@@ -2,8 +2,8 @@
 
 import { nativeBuild } from '@mendlog/test-support/native-build';
 import { expect, test } from 'vitest';
-import { loadKernel } from '../src/index.js';
-import { sourcesOf } from './sources.js';
+import { loadKernel } from '../src/index.ts';
+import { sourcesOf } from './sources.ts';
 
 const { files, sources } = nativeBuild();
 const built = files.length > 0;

@@ -4,9 +4,9 @@ import type { DigestKernel } from '@mendlog/core';
 import { symbolsBytesMax } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { expectAgreement, outcomeOf } from './agreement.js';
-import { hex } from './cases.js';
-import { KERNELS, oracleKernel } from './vectors.js';
+import { expectAgreement, outcomeOf } from './agreement.ts';
+import { hex } from './cases.ts';
+import { KERNELS, oracleKernel } from './vectors.ts';
 
 const CELL_BYTES = 24;
 

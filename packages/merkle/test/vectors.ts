@@ -4,9 +4,9 @@ import type { DigestKernel } from '@mendlog/core';
 import { createOracleKernel } from '@mendlog/core/digest-oracle';
 import { nativeBuild } from '@mendlog/test-support/native-build';
 import blake3 from 'blake3-wasm';
-import { loadKernel } from '../src/index.js';
-import { allCases } from './all-cases.js';
-import type { Case } from './cases.js';
+import { loadKernel } from '../src/index.ts';
+import { allCases } from './all-cases.ts';
+import type { Case } from './cases.ts';
 
 export const CASES: readonly Case[] = allCases((call) =>
   readFileSync(new URL(`../../../crates/merkle/vectors/${call}.json`, import.meta.url), 'utf8'),

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { loadKernel } from '../src/index.js';
-import { wasmMemoryBytes } from '../src/wasm-kernel.js';
-import { sourcesOf } from './sources.js';
+import { loadKernel } from '../src/index.ts';
+import { wasmMemoryBytes } from '../src/wasm-kernel.ts';
+import { sourcesOf } from './sources.ts';
 
 const file = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 

@@ -1,17 +1,17 @@
 /** The query language, its plans, and the steps of a distributed search. It does no I/O, and runs in browsers. */
 
-export { amountOf, DURATION } from './filters/amounts.js';
-export { describeFilter } from './filters/describe-filter.js';
-export { highlightPattern, highlightTerms } from './filters/highlight.js';
-export { noMatchHint } from './filters/no-match-hint.js';
-export { ALL_RECORDS, QUERY_LIMITS, type Query, type TextTerm } from './filters/query.js';
-export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
-export { escapeRegex } from './filters/regex-source.js';
-export { compileFormat, reportingFormat } from './log-format/compile-format.js';
-export { LEVELS } from './log-format/level-scale.js';
-export { logsqlName } from './logsql/field-names.js';
-export { normalizeLogsql } from './logsql/normalize.js';
-export { type LogsqlScope, type Translation, translateLogsql } from './logsql/translate.js';
+export { amountOf, DURATION } from './filters/amounts.ts';
+export { describeFilter } from './filters/describe-filter.ts';
+export { highlightPattern, highlightTerms } from './filters/highlight.ts';
+export { noMatchHint } from './filters/no-match-hint.ts';
+export { ALL_RECORDS, QUERY_LIMITS, type Query, type TextTerm } from './filters/query.ts';
+export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.ts';
+export { escapeRegex } from './filters/regex-source.ts';
+export { compileFormat, reportingFormat } from './log-format/compile-format.ts';
+export { LEVELS } from './log-format/level-scale.ts';
+export { logsqlName } from './logsql/field-names.ts';
+export { normalizeLogsql } from './logsql/normalize.ts';
+export { type LogsqlScope, type Translation, translateLogsql } from './logsql/translate.ts';
 export type {
   ColumnMatches,
   CompiledPlan,
@@ -19,14 +19,14 @@ export type {
   Matcher,
   MatchOptions,
   TimeTally,
-} from './matcher/compiled-query.js';
-export type { Matches } from './matcher/matches.js';
-export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs.js';
-export type { FilterHint } from './pipes/filter-hints.js';
-export { withTimesIn } from './pipes/local-times.js';
-export { logsql, type QueryValue } from './pipes/logsql.js';
-export { type PipeName, parseFilter, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
-export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
+} from './matcher/compiled-query.ts';
+export type { Matches } from './matcher/matches.ts';
+export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs.ts';
+export type { FilterHint } from './pipes/filter-hints.ts';
+export { withTimesIn } from './pipes/local-times.ts';
+export { logsql, type QueryValue } from './pipes/logsql.ts';
+export { type PipeName, parseFilter, parsePipeline, splitPipeline } from './pipes/parse-pipeline.ts';
+export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.ts';
 export {
   BUILT_IN_FIELDS,
   type ContextPipe,
@@ -38,7 +38,7 @@ export {
   type QueryRow,
   type StatsFunction,
   type StatsPipe,
-} from './pipes/pipe.js';
+} from './pipes/pipe.ts';
 export {
   addedFields,
   coversField,
@@ -48,13 +48,13 @@ export {
   provenFields,
   termsIn,
   unknownField,
-} from './pipes/pipeline-fields.js';
-export { pipelineHints } from './pipes/pipeline-hints.js';
-export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.js';
-export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
-export { hasAges } from './pipes/query-time.js';
-export { Aggregation } from './search/aggregation.js';
-export { cachedReadings } from './search/cached-readings.js';
+} from './pipes/pipeline-fields.ts';
+export { pipelineHints } from './pipes/pipeline-hints.ts';
+export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.ts';
+export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.ts';
+export { hasAges } from './pipes/query-time.ts';
+export { Aggregation } from './search/aggregation.ts';
+export { cachedReadings } from './search/cached-readings.ts';
 export {
   ALL_TIME,
   type Collected,
@@ -64,31 +64,31 @@ export {
   joinTimes,
   NO_TIME,
   wantsOldestFirst,
-} from './search/collector.js';
+} from './search/collector.ts';
 export {
   type Detection,
   prepareSearch,
   type SearchDefinition,
-} from './search/compile-search.js';
-export { SPREADSHEET_CSV } from './search/csv-options.js';
-export { EventTimeCache } from './search/event-time-cache.js';
-export { filterCompressed, withTimesOf } from './search/filter-compressed.js';
+} from './search/compile-search.ts';
+export { SPREADSHEET_CSV } from './search/csv-options.ts';
+export { EventTimeCache } from './search/event-time-cache.ts';
+export { filterCompressed, withTimesOf } from './search/filter-compressed.ts';
 export {
   type FilterRequest,
   type FilterResponse,
   filterSegments,
   SEARCH_RULES,
-} from './search/filter-segments.js';
-export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
+} from './search/filter-segments.ts';
+export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.ts';
 export {
   compareOutlines,
   isSameDigest,
   type Outline,
   type OutlineRequest,
   outlineOf,
-} from './search/outline.js';
-export { PartitionFinder } from './search/partition-finder.js';
-export { type Reading, type ReadingOptions, readingOf } from './search/reading.js';
+} from './search/outline.ts';
+export { PartitionFinder } from './search/partition-finder.ts';
+export { type Reading, type ReadingOptions, readingOf } from './search/reading.ts';
 export {
   type ColumnScanner,
   type PackedBlocks,
@@ -97,9 +97,9 @@ export {
   type SearchSteps,
   scanColumns,
   splitBlocks,
-} from './search/scan-blocks.js';
-export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
-export { timeZoneNamed } from './search/time-zone.js';
-export { inResultOrder, TopHits } from './search/top-hits.js';
-export { compareZones, type ZoneComparison } from './search/zone-change.js';
-export { zoneWarning } from './search/zone-warning.js';
+} from './search/scan-blocks.ts';
+export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.ts';
+export { timeZoneNamed } from './search/time-zone.ts';
+export { inResultOrder, TopHits } from './search/top-hits.ts';
+export { compareZones, type ZoneComparison } from './search/zone-change.ts';
+export { zoneWarning } from './search/zone-warning.ts';

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { instantiateWasm, type LoadKernelOptions, loadAddon, loadKernel } from '@mendlog/merkle';
 import * as glue from '../wasm/search.js';
-import type { Matcher } from './matcher/compiled-query.js';
-import { matcherOf, type Search } from './matcher/matcher.js';
+import type { Matcher } from './matcher/compiled-query.ts';
+import { matcherOf, type Search } from './matcher/matcher.ts';
 
 /**
  * Returns a matcher of the same kind as loadKernel() selects, because one native addon holds both. Nothing is loaded

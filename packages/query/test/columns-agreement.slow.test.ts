@@ -27,9 +27,9 @@ import {
   scalar,
   term,
   WORDS,
-} from './arbitraries.js';
-import { columnsOf, compiledFilter, onColumns, onRows } from './column-search.js';
-import { runnerOf } from './run-plan.js';
+} from './arbitraries.ts';
+import { columnsOf, compiledFilter, onColumns, onRows } from './column-search.ts';
+import { runnerOf } from './run-plan.ts';
 
 const OPTIONS = { ...RUNS, numRuns: Math.ceil(RUNS.numRuns / 8), endOnFailure: true };
 const many = <T>(item: fc.Arbitrary<T>, maxLength: number) =>

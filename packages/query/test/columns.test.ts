@@ -3,7 +3,7 @@ import { itemAt, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.js';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
 
 const hash = (n: number) => Math.imul(n + 1, 0x9e3779b1) >>> 0;
 const eventOf = (n: number) => ({

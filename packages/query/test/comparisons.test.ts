@@ -3,7 +3,7 @@ import { packItems } from '@mendlog/core';
 import { planQuery, readingOf } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { runnerOf } from './run-plan.js';
+import { runnerOf } from './run-plan.ts';
 
 const REQUESTS = [
   'path=/slow took=1.5s took_ms=1500 took_s=1.5 n=1500',

@@ -7,8 +7,8 @@ import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-forma
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.js';
-import { runnerOf } from './run-plan.js';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { runnerOf } from './run-plan.ts';
 
 const GUIDE = readFileSync(new URL('../../../docs/incident.md', import.meta.url), 'utf8');
 const SAMPLES = [...ALL_FORMATS, ...TRACES];

@@ -3,7 +3,7 @@
 import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { runnerOf } from './run-plan.js';
+import { runnerOf } from './run-plan.ts';
 
 describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
   const run = runnerOf(matcher);

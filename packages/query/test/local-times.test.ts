@@ -1,7 +1,7 @@
 // Dates and times without an offset, in a query that has a time zone.
 import { expect, test } from 'vitest';
-import { withTimesIn } from '../src/pipes/local-times.js';
-import { parsePipeline } from '../src/pipes/parse-pipeline.js';
+import { withTimesIn } from '../src/pipes/local-times.ts';
+import { parsePipeline } from '../src/pipes/parse-pipeline.ts';
 
 const meaningOf = (text: string) =>
   JSON.stringify(parsePipeline(text), (name, value) => (name === 'isQuoted' ? undefined : value));

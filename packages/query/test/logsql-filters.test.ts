@@ -1,11 +1,11 @@
 // The filters that come from LogsQL, and the translation of queries for the API of VictoriaLogs.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { filterText } from '../src/filters/filter-text.js';
-import { matchesEmpty } from '../src/filters/regex-source.js';
-import { ALL_TIME, normalizeLogsql, parseFilter, translateLogsql } from '../src/index.js';
-import { loadMatcher } from '../src/load-matcher.js';
-import { runnerOf } from './run-plan.js';
+import { filterText } from '../src/filters/filter-text.ts';
+import { matchesEmpty } from '../src/filters/regex-source.ts';
+import { ALL_TIME, normalizeLogsql, parseFilter, translateLogsql } from '../src/index.ts';
+import { loadMatcher } from '../src/load-matcher.ts';
+import { runnerOf } from './run-plan.ts';
 
 const raw = String.raw;
 const run = runnerOf(loadMatcher());

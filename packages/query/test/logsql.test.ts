@@ -1,8 +1,8 @@
 // The `logsql` template tag, which inserts values into a query without letting them change its syntax.
 import * as fc from 'fast-check';
 import { expect, expectTypeOf, test } from 'vitest';
-import { logsql, type QueryValue } from '../src/pipes/logsql.js';
-import { parsePipeline } from '../src/pipes/parse-pipeline.js';
+import { logsql, type QueryValue } from '../src/pipes/logsql.ts';
+import { parsePipeline } from '../src/pipes/parse-pipeline.ts';
 
 const syntax = fc.constantFrom(
   ...'"\'`\\/|()[]{}*:=<>-!, \n\0n',

@@ -5,9 +5,9 @@ import { termsIn } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
-import { compiledFilter } from './column-search.js';
-import { OracleRecord, regexOf } from './search-oracle.js';
+import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.ts';
+import { compiledFilter } from './column-search.ts';
+import { OracleRecord, regexOf } from './search-oracle.ts';
 
 // JavaScript's expressions are the oracle. The optimizer of Node.js 26 gets some wrong: after a few other texts,
 // /(?:[^а-я]+?a\B|a)^|a/u finds nothing in "a".

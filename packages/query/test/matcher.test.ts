@@ -10,7 +10,7 @@ import {
 } from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { OracleRecord } from './search-oracle.js';
+import { OracleRecord } from './search-oracle.ts';
 
 const raw = String.raw;
 const MIB = 1024 * 1024;

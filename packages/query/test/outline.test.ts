@@ -1,7 +1,7 @@
 // compareOutlines(), which finds the digest rows on which replicas agree, for a row that is partly trimmed.
 import { packIndexedRows, ROW_BYTES } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { compareOutlines } from '../src/search/outline.js';
+import { compareOutlines } from '../src/search/outline.ts';
 
 const digest = new Uint8Array(ROW_BYTES).fill(1);
 const clean = { rows: packIndexedRows(new Map([[0, digest]])), head: 20, trimmedTo: 10, cleanedTo: 10 };

@@ -1,11 +1,11 @@
 import { MendlogError } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { highlightPattern, highlightTerms } from '../src/filters/highlight.js';
-import { noMatchHint } from '../src/filters/no-match-hint.js';
-import { QUERY_LIMITS, type Query } from '../src/filters/query.js';
-import { fieldEquals } from '../src/filters/query-reader.js';
-import { parseFilter } from '../src/pipes/parse-pipeline.js';
+import { highlightPattern, highlightTerms } from '../src/filters/highlight.ts';
+import { noMatchHint } from '../src/filters/no-match-hint.ts';
+import { QUERY_LIMITS, type Query } from '../src/filters/query.ts';
+import { fieldEquals } from '../src/filters/query-reader.ts';
+import { parseFilter } from '../src/pipes/parse-pipeline.ts';
 
 const raw = String.raw;
 

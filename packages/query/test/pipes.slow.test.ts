@@ -2,7 +2,7 @@
 
 import { MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { runnerOf } from './run-plan.js';
+import { runnerOf } from './run-plan.ts';
 
 const EVENTS = [
   '{"time":"2026-03-28T23:30:00Z","level":50,"path":"/a","ms":0.1,"code":200,"msg":"user 17 from 10.0.0.1 port 22"}',

@@ -6,8 +6,8 @@ import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.js';
-import { ENVELOPES } from './envelopes.js';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { ENVELOPES } from './envelopes.ts';
 
 const LATE = '2026-12-30T08:07:31.000Z';
 const framesOf = (lines: string[]) =>

@@ -4,7 +4,7 @@ import { ALL_TIME, planOnCoordinator, splitPipeline } from '@mendlog/query';
 import { MATCHERS } from '@mendlog/test-support/matchers';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runnerOf } from './run-plan.js';
+import { runnerOf } from './run-plan.ts';
 
 const PIPES = [
   'filter a:5xx OR NOT ip:10.0.0.0/8 ip:[::1 TO 1::ff]',

@@ -7,10 +7,10 @@ import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { joined, of, quoted } from './arbitraries.js';
-import { columnsOf, onColumns, onRows } from './column-search.js';
-import { ENVELOPES } from './envelopes.js';
-import { runnerOf } from './run-plan.js';
+import { joined, of, quoted } from './arbitraries.ts';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { ENVELOPES } from './envelopes.ts';
+import { runnerOf } from './run-plan.ts';
 
 type SearchGoal = Parameters<typeof prepareSearch>[1]['goal'];
 

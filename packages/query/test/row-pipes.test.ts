@@ -10,8 +10,8 @@ import {
 } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.js';
-import { runnerOf } from './run-plan.js';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { runnerOf } from './run-plan.ts';
 
 const raw = String.raw;
 const NOW_MS = Date.parse('2026-03-01T12:00:00Z');

@@ -3,10 +3,10 @@
 import { LIMITS } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ALL_TIME } from '../src/search/collector.js';
-import { EventTimeCache } from '../src/search/event-time-cache.js';
-import { compareHits } from '../src/search/hit-order.js';
-import { TopHits } from '../src/search/top-hits.js';
+import { ALL_TIME } from '../src/search/collector.ts';
+import { EventTimeCache } from '../src/search/event-time-cache.ts';
+import { compareHits } from '../src/search/hit-order.ts';
+import { TopHits } from '../src/search/top-hits.ts';
 
 test('event time cache: the least recently used entry is evicted', () => {
   const cache = new EventTimeCache(2);

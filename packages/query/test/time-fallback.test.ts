@@ -3,8 +3,8 @@ import { packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, planQuery, timeZoneNamed } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.js';
-import { runnerOf } from './run-plan.js';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { runnerOf } from './run-plan.ts';
 
 describe.each(MATCHERS)('time fallback ($kind)', ({ matcher }) => {
   const run = runnerOf(matcher);

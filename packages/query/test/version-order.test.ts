@@ -5,7 +5,7 @@ import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED } from '@mendlog/test-support/seed';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.js';
+import { columnsOf, onColumns, onRows } from './column-search.ts';
 
 const version = fc.record({
   counter: fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 3000 }), fc.maxSafeNat()),

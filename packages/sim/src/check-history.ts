@@ -1,16 +1,16 @@
 #!/usr/bin/env node
 /**
- * Checks a history file: `node packages/sim/dist/check-history.js FILE`.
+ * Checks a history file: `node packages/sim/src/check-history.ts FILE`.
  *
  * Exits with 0 if every check passes, 1 on a violation, and 2 if the file could not be checked.
  */
 import { createReadStream } from 'node:fs';
-import { checkHistory } from './checkers/check-history.js';
-import { describeReport } from './checkers/describe-report.js';
-import { checkVersionChains } from './checkers/version-chain.js';
-import { describeOutcomes } from './history/describe-outcomes.js';
-import type { History } from './history/history.js';
-import { readHistory } from './history/read-history.js';
+import { checkHistory } from './checkers/check-history.ts';
+import { describeReport } from './checkers/describe-report.ts';
+import { checkVersionChains } from './checkers/version-chain.ts';
+import { describeOutcomes } from './history/describe-outcomes.ts';
+import type { History } from './history/history.ts';
+import { readHistory } from './history/read-history.ts';
 
 const VIOLATED = 1;
 const NOT_CHECKED = 2;

@@ -1,15 +1,15 @@
-export { checkHistory } from './checkers/check-history.js';
-export type { CheckReport } from './checkers/check-report.js';
-export { describeReport } from './checkers/describe-report.js';
+export { checkHistory } from './checkers/check-history.ts';
+export type { CheckReport } from './checkers/check-report.ts';
+export { describeReport } from './checkers/describe-report.ts';
 
-export { ScanJudge, type ScannedRecord } from './checkers/scan-judge.js';
+export { ScanJudge, type ScannedRecord } from './checkers/scan-judge.ts';
 
-export { checkVersionChains } from './checkers/version-chain.js';
-export { describeOutcomes } from './history/describe-outcomes.js';
+export { checkVersionChains } from './checkers/version-chain.ts';
+export { describeOutcomes } from './history/describe-outcomes.ts';
 
-export { encodeLine } from './history/encode-line.js';
-export { type CalledKind, isExpected, outcomeOf } from './history/error-outcome.js';
-export { type History, HistoryCollector } from './history/history.js';
+export { encodeLine } from './history/encode-line.ts';
+export { type CalledKind, isExpected, outcomeOf } from './history/error-outcome.ts';
+export { type History, HistoryCollector } from './history/history.ts';
 export {
   type FinalRecord,
   HISTORY_LIMITS,
@@ -17,5 +17,5 @@ export {
   type Operation,
   type OperationKind,
   type Outcome,
-} from './history/history-line.js';
-export { markerOf, markersIn } from './storage/markers.js';
+} from './history/history-line.ts';
+export { markerOf, markersIn } from './storage/markers.ts';

@@ -1,13 +1,13 @@
 /** The simulator's command line: runs seeds, and reports their counts and violations. */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { MUTATIONS } from './mutations/mutation-list.js';
-import { optionsOf, suitableSeeds } from './mutations/search.js';
-import type { RunOptions, RunResult } from './run.js';
-import { SIMULATIONS, type Simulation } from './scenario.js';
-import { runOnThreads, SeedThread } from './seed-threads.js';
-import { formatTraceLine } from './world/trace.js';
-import type { Counts } from './world/world.js';
+import { MUTATIONS } from './mutations/mutation-list.ts';
+import { optionsOf, suitableSeeds } from './mutations/search.ts';
+import type { RunOptions, RunResult } from './run.ts';
+import { SIMULATIONS, type Simulation } from './scenario.ts';
+import { runOnThreads, SeedThread } from './seed-threads.ts';
+import { formatTraceLine } from './world/trace.ts';
+import type { Counts } from './world/world.ts';
 
 const TRACE_LINES = 60;
 /** How many failing seeds are shown with a trace. One bug usually fails many seeds. */
@@ -133,7 +133,7 @@ async function show({ seed, violations }: RunResult, withTrace: boolean): Promis
 
 /** Loads the scripts only on demand, because they import all the production code. */
 async function isScript(name: string): Promise<boolean> {
-  return Object.hasOwn((await import('./scripts/script-list.js')).SCRIPTS, name);
+  return Object.hasOwn((await import('./scripts/script-list.ts')).SCRIPTS, name);
 }
 
 function simulationOf(text: string): Simulation {

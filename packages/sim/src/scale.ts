@@ -1,12 +1,12 @@
 /**
  * Prints how evenly partitions are spread, and the idle traffic, for healthy clusters of the given sizes: `node
- * packages/sim/dist/scale.js 10 30 100`.
+ * packages/sim/src/scale.ts 10 30 100`.
  */
 import { decodeFrame } from '@mendlog/transport/link-frames';
-import { Cluster } from './cluster/cluster.js';
-import { Monitors } from './invariants/monitors.js';
-import { SCENARIOS, type Scenario } from './scenario.js';
-import { World } from './world/world.js';
+import { Cluster } from './cluster/cluster.ts';
+import { Monitors } from './invariants/monitors.ts';
+import { SCENARIOS, type Scenario } from './scenario.ts';
+import { World } from './world/world.ts';
 
 const PARTITIONS = 1000;
 /** Both the period that is measured and the interval of scheduled repair. */

@@ -2,7 +2,7 @@
 import { type DigestLayout, type LIMITS, preferenceList } from '@mendlog/core';
 import type { HintPolicy } from '@mendlog/core/repair';
 import type { NodeOptions } from '@mendlog/node';
-import { type Degradation, degradationOf, loadOf } from './degraded/degradation.js';
+import { type Degradation, degradationOf, loadOf } from './degraded/degradation.ts';
 import {
   DATA_LOSS_FAULTS,
   DELAYING_FAULTS,
@@ -10,9 +10,9 @@ import {
   type FaultKind,
   SOCKET_FAULTS,
   TRANSIENT_FAULTS,
-} from './faults/fault-kinds.js';
-import type { Latency } from './world/network.js';
-import { Random } from './world/random.js';
+} from './faults/fault-kinds.ts';
+import type { Latency } from './world/network.ts';
+import { Random } from './world/random.ts';
 
 /** How clients use a partition, and so what its history must satisfy. */
 export type PartitionKind =

@@ -2,18 +2,19 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { RunOptions, RunResult } from './run.js';
+import type { RunOptions, RunResult } from './run.ts';
 
 /** Gives each thread a large young generation, so that most of what a run allocates is collected there. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
+/** Node.js calls stripTypeScriptTypes(), which the planting of bugs uses, experimental. */
+const execArgv = ['--disable-warning=ExperimentalWarning'];
 
 export class SeedThread {
   readonly #worker: Worker;
 
   constructor(plantsBugs: boolean) {
-    // This path leads to `dist` even from `src`, because a worker thread cannot load TypeScript.
-    const script = new URL('../dist/seed-thread.js', import.meta.url);
-    this.#worker = new Worker(script, { workerData: { plantsBugs }, resourceLimits });
+    const script = new URL('./seed-thread.ts', import.meta.url);
+    this.#worker = new Worker(script, { workerData: { plantsBugs }, resourceLimits, execArgv });
   }
 
   /** Runs one seed; the previous run must have ended. Rejects if the thread throws. */

@@ -1,7 +1,7 @@
 // Checks appends against the final read: exactly once at the acknowledged version, and in session order.
 import { describe, expect, test } from 'vitest';
-import { checkExactlyOnce, checkSessionOrder } from '../src/checkers/appends.js';
-import { finalOf, madeHistory, operationOf } from './made-operations.js';
+import { checkExactlyOnce, checkSessionOrder } from '../src/checkers/appends.ts';
+import { finalOf, madeHistory, operationOf } from './made-operations.ts';
 
 describe('exactly-once append', () => {
   test('exactly-once append: acknowledged appends appear once, those of unknown outcome at most once, and failed ones never', () => {

@@ -1,7 +1,7 @@
 // When a restarted node is synced, while some of its connections with peers cannot be opened yet.
 import { describe, expect, test } from 'vitest';
-import type { Link } from '../src/world/network.js';
-import { ScriptedCluster } from './scripted-cluster.js';
+import type { Link } from '../src/world/network.ts';
+import { ScriptedCluster } from './scripted-cluster.ts';
 
 const WAIT_MS_MAX = 60_000;
 

@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { encodeLine } from '../src/history/encode-line.js';
-import type { HistoryLine } from '../src/history/history-line.js';
-import { finalOf, operationOf } from './made-operations.js';
+import { encodeLine } from '../src/history/encode-line.ts';
+import type { HistoryLine } from '../src/history/history-line.ts';
+import { finalOf, operationOf } from './made-operations.ts';
 
-const COMMAND = resolve(import.meta.dirname, '../dist/check-history.js');
+const COMMAND = resolve(import.meta.dirname, '../src/check-history.ts');
 const folder = mkdtempSync(join(tmpdir(), 'mendlog-history-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 

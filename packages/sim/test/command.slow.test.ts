@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { runSeed } from '../src/run.js';
+import { runSeed } from '../src/run.ts';
 
 async function simulate(...args: string[]): Promise<string> {
-  const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+  const main = fileURLToPath(new URL('../src/main.ts', import.meta.url));
   return (await promisify(execFile)(process.execPath, [main, ...args], { maxBuffer: 2 ** 28 })).stdout;
 }
 

@@ -1,10 +1,10 @@
 // The simulated disk: what a crash takes, and what it leaves.
 import { encodeFrame, packItems, putKey } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
-import { Disk, recordName } from '../src/cluster/disk.js';
-import { SimStore } from '../src/cluster/store.js';
-import { SimProcess } from '../src/world/process.js';
-import { World } from '../src/world/world.js';
+import { Disk, recordName } from '../src/cluster/disk.ts';
+import { SimStore } from '../src/cluster/store.ts';
+import { SimProcess } from '../src/world/process.ts';
+import { World } from '../src/world/world.ts';
 
 const versionOf = (counter: number) => ({ counter, origin: '0000000000001' });
 const UNOBSERVED = {

@@ -1,5 +1,5 @@
 /** A brute-force linearizability checker: tries every order of every subset of operations. */
-import type { Operation } from '../src/history/history-line.js';
+import type { Operation } from '../src/history/history-line.ts';
 
 interface Placed {
   readonly order: readonly Operation[];

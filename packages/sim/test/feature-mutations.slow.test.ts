@@ -1,8 +1,8 @@
 // The simulator must find each planted bug (mutation) that needs the simulation of one feature.
 // mutations.slow.test.ts covers the rest.
 import { SEED } from '@mendlog/test-support/seed';
-import { MUTATIONS } from '../src/mutations/mutation-list.js';
-import { isInGate, testFinding } from './find-bugs.js';
+import { MUTATIONS } from '../src/mutations/mutation-list.ts';
+import { isInGate, testFinding } from './find-bugs.ts';
 
 testFinding(
   MUTATIONS.filter((bug) => !isInGate(bug)),

@@ -1,9 +1,9 @@
 // Every planted bug is found from any seed: by its script, or by a bounded search of random runs. The run that finds it
 // is clean without it, so these tests also fail if one of the bugs is real.
 import { afterAll, expect, test } from 'vitest';
-import type { Mutation } from '../src/mutations/mutation.js';
-import { optionsOf, suitableSeeds } from '../src/mutations/search.js';
-import { SeedThread } from '../src/seed-threads.js';
+import type { Mutation } from '../src/mutations/mutation.ts';
+import { optionsOf, suitableSeeds } from '../src/mutations/search.ts';
+import { SeedThread } from '../src/seed-threads.ts';
 
 /** A bug that one run in ten finds escapes this many runs once in a billion searches. */
 const RUNS_MAX = 200;

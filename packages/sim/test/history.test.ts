@@ -4,13 +4,13 @@ import { LIMITS } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { encodeLine } from '../src/history/encode-line.js';
-import { HistoryCollector } from '../src/history/history.js';
-import { HISTORY_LIMITS, type HistoryLine } from '../src/history/history-line.js';
-import { parseLine } from '../src/history/parse-line.js';
-import { type ReadOptions, readHistory } from '../src/history/read-history.js';
-import { finalOf, madeHistory, operationOf, trimOf } from './made-operations.js';
-import { simulatedHistory } from './simulated-register.js';
+import { encodeLine } from '../src/history/encode-line.ts';
+import { HistoryCollector } from '../src/history/history.ts';
+import { HISTORY_LIMITS, type HistoryLine } from '../src/history/history-line.ts';
+import { parseLine } from '../src/history/parse-line.ts';
+import { type ReadOptions, readHistory } from '../src/history/read-history.ts';
+import { finalOf, madeHistory, operationOf, trimOf } from './made-operations.ts';
+import { simulatedHistory } from './simulated-register.ts';
 
 const PUT = {
   client: 1,

@@ -2,7 +2,7 @@
  * The search of Wing and Gong with Lowe's just-in-time linearization and state cache, as in porcupine and
  * knossos. It uses no register-specific shortcuts, so it is an independent reference for our checker.
  */
-import type { Operation } from '../src/history/history-line.js';
+import type { Operation } from '../src/history/history-line.ts';
 
 interface Step {
   readonly index: number;

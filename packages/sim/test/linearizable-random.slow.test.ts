@@ -3,15 +3,15 @@
 import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { checkHistory } from '../src/checkers/check-history.js';
-import { checkLinearizable } from '../src/checkers/linearizable.js';
-import { orderRegister } from '../src/checkers/register-order.js';
-import { intervalsOf } from '../src/checkers/register-units.js';
-import { historyOf } from '../src/history/history.js';
-import type { HistoryLine, Operation } from '../src/history/history-line.js';
-import { hasSomeOrder } from './every-order.js';
-import { searchOrder } from './just-in-time-search.js';
-import { simulatedHistory } from './simulated-register.js';
+import { checkHistory } from '../src/checkers/check-history.ts';
+import { checkLinearizable } from '../src/checkers/linearizable.ts';
+import { orderRegister } from '../src/checkers/register-order.ts';
+import { intervalsOf } from '../src/checkers/register-units.ts';
+import { historyOf } from '../src/history/history.ts';
+import type { HistoryLine, Operation } from '../src/history/history-line.ts';
+import { hasSomeOrder } from './every-order.ts';
+import { searchOrder } from './just-in-time-search.ts';
+import { simulatedHistory } from './simulated-register.ts';
 
 const [seed, command] = [SEED, replay('linearizable-random.slow.test.ts')];
 const SMALL_HISTORIES = scaled(4000);

@@ -1,9 +1,9 @@
 // The linearizability checker on known valid and invalid histories, and its explanations.
 import { describe, expect, test } from 'vitest';
-import { VIOLATIONS_KEPT_MAX } from '../src/checkers/check-report.js';
-import { describeReport } from '../src/checkers/describe-report.js';
-import { checkLinearizable } from '../src/checkers/linearizable.js';
-import { madeHistory } from './made-operations.js';
+import { VIOLATIONS_KEPT_MAX } from '../src/checkers/check-report.ts';
+import { describeReport } from '../src/checkers/describe-report.ts';
+import { checkLinearizable } from '../src/checkers/linearizable.ts';
+import { madeHistory } from './made-operations.ts';
 
 const GOOD: readonly (readonly [what: string, ...operations: string[]])[] = [
   ['an empty history'],

@@ -1,7 +1,7 @@
 // When a simulated node's refusal to start counts as a violation.
 import { expect, test } from 'vitest';
-import { ScriptedCluster } from '../src/scripts/scripted-cluster.js';
-import { World } from '../src/world/world.js';
+import { ScriptedCluster } from '../src/scripts/scripted-cluster.ts';
+import { World } from '../src/world/world.ts';
 
 test.each([
   ['may complete its own removal while it starts', true, []],

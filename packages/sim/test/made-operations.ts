@@ -7,8 +7,8 @@
  *   delete 0..10                                  append a 0..10 @7 #3   at version 7, by client 3
  */
 import { type Version, versionAfter } from '@mendlog/core';
-import { type History, historyOf } from '../src/history/history.js';
-import type { FinalRead, HistoryLine, Operation, OperationKind, Trim } from '../src/history/history-line.js';
+import { type History, historyOf } from '../src/history/history.ts';
+import type { FinalRead, HistoryLine, Operation, OperationKind, Trim } from '../src/history/history-line.ts';
 
 const SHORTHAND =
   /^(put|get|delete|append)([?!]?)(?: (\S+))? (\d+)\.\.(\d*)(?: @(\d+))?(?: #(\d+))?(?: in (\S+))?$/;

@@ -1,21 +1,23 @@
 // A quick check that every planted bug (mutation) still matches the code that it changes. The tests that find the
 // bugs take minutes.
 import { readdirSync, readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { parse } from 'acorn';
 import { expect, test } from 'vitest';
-import { withBugs } from '../src/mutations/apply-mutation.js';
-import type { Change } from '../src/mutations/mutation.js';
-import { MUTATIONS } from '../src/mutations/mutation-list.js';
-import { SCRIPTS } from '../src/scripts/script-list.js';
+import { withBugs } from '../src/mutations/apply-mutation.ts';
+import type { Change } from '../src/mutations/mutation.ts';
+import { MUTATIONS } from '../src/mutations/mutation-list.ts';
+import { SCRIPTS } from '../src/scripts/script-list.ts';
 
 const modules = ['client', 'core', 'node', 'query', 'storage', 'transport'].flatMap((name) => {
-  const dist = join(import.meta.dirname, '../..', name, 'dist');
-  return readdirSync(dist, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.js'))
-    .map((file) => readFileSync(join(dist, file), 'utf8'))
-    .filter((source) => source.includes('@mutation'));
+  const src = join(import.meta.dirname, '../..', name, 'src');
+  return readdirSync(src, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => readFileSync(join(src, file), 'utf8'))
+    .filter((source) => source.includes('@mutation'))
+    .map((source) => stripTypeScriptTypes(source));
 });
 
 test('mutations: each has one anchor, and each anchor a mutation', () => {
@@ -28,7 +30,7 @@ test('mutations: each script stages a bug, which shows that it can fail', () => 
   expect([...staged].sort()).toEqual(Object.keys(SCRIPTS).sort());
 });
 
-test('mutations: each fits the built code, and leaves it valid', () => {
+test('mutations: each fits the code, and leaves it valid', () => {
   for (const source of modules)
     parse(withBugs(source, MUTATIONS), { ecmaVersion: 'latest', sourceType: 'module' });
 });

@@ -1,9 +1,9 @@
 // Simulated links: their rates, delays and refusals.
 import type { MessageSocket } from '@mendlog/transport/socket';
 import { expect, test } from 'vitest';
-import { Network } from '../src/world/network.js';
-import { SimProcess } from '../src/world/process.js';
-import { World } from '../src/world/world.js';
+import { Network } from '../src/world/network.ts';
+import { SimProcess } from '../src/world/process.ts';
+import { World } from '../src/world/world.ts';
 
 const MB = 1_000_000;
 const TARGET = { url: 'b', path: '', token: undefined, psk: undefined, tls: 'off-loopback' } as const;

@@ -1,8 +1,8 @@
 // A paused or cancelled job holds its partition on all nodes. Node c lacks records, and a rate limit keeps its job running.
 import type { Client } from '@mendlog/client';
 import { expect, test } from 'vitest';
-import { Disk } from '../src/cluster/disk.js';
-import { PARTITION, ScriptedCluster } from './scripted-cluster.js';
+import { Disk } from '../src/cluster/disk.ts';
+import { PARTITION, ScriptedCluster } from './scripted-cluster.ts';
 
 const RECORDS = 400;
 

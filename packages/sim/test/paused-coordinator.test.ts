@@ -1,7 +1,7 @@
 // A coordinator pauses under load, and its appends are repeated on another node.
 import { expect, test } from 'vitest';
-import { PARTITION, ScriptedCluster } from '../src/scripts/scripted-cluster.js';
-import { World } from '../src/world/world.js';
+import { PARTITION, ScriptedCluster } from '../src/scripts/scripted-cluster.ts';
+import { World } from '../src/world/world.ts';
 
 test.each([
   { route: 'directly', via: undefined },

@@ -7,7 +7,7 @@ import {
   checkMedians,
   checkPauses,
   type TimedCall,
-} from '../src/checkers/progress.js';
+} from '../src/checkers/progress.ts';
 
 const TIMELINE = { baseline: { fromMs: 0, toMs: 1000 }, fault: { fromMs: 1000, toMs: 9000 } };
 

@@ -3,8 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect } from 'vitest';
-import type { Simulation } from '../src/scenario.js';
-import { runOnThreads } from '../src/seed-threads.js';
+import type { Simulation } from '../src/scenario.ts';
+import { runOnThreads } from '../src/seed-threads.ts';
 
 /** With fewer, warming up another thread costs more than it saves. */
 const SEEDS_PER_THREAD_MIN = 200;

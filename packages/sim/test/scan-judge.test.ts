@@ -1,7 +1,7 @@
 // The scan checker: valid scans, and each kind of violation.
 import type { Version } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
-import { ScanJudge, type ScannedRecord } from '../src/checkers/scan-judge.js';
+import { ScanJudge, type ScannedRecord } from '../src/checkers/scan-judge.ts';
 
 const at = (counter: number): Version => ({ counter, origin: '0000000000001' });
 const append = (value: string, counter: number): ScannedRecord => ({

@@ -1,7 +1,7 @@
 // Virtual time runs in order, and detects livelocks and deadlocks.
 import { describe, expect, test } from 'vitest';
-import { Random } from '../src/world/random.js';
-import { Scheduler } from '../src/world/scheduler.js';
+import { Random } from '../src/world/random.ts';
+import { Scheduler } from '../src/world/scheduler.ts';
 
 describe('scheduler', () => {
   test('scheduler: events run by time, then in the order of scheduling (events=500, seed=3)', async () => {

@@ -1,8 +1,8 @@
 // A scripted cluster with a healing history, for tests that make their own assertions.
 
 import { SEED } from '@mendlog/test-support/seed';
-import { ScriptedCluster as Base, type Settings } from '../src/scripts/scripted-cluster.js';
-import { World } from '../src/world/world.js';
+import { ScriptedCluster as Base, type Settings } from '../src/scripts/scripted-cluster.ts';
+import { World } from '../src/world/world.ts';
 
 export const PARTITION = 'loose-logs';
 

@@ -4,8 +4,8 @@
  */
 
 import type { Seeded } from '@mendlog/core/conformance';
-import type { FinalRead, HistoryLine, Operation, OperationKind } from '../src/history/history-line.js';
-import { versionAt } from './made-operations.js';
+import type { FinalRead, HistoryLine, Operation, OperationKind } from '../src/history/history-line.ts';
+import { versionAt } from './made-operations.ts';
 
 export interface SimulatedOptions {
   readonly operations: number;

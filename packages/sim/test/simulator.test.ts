@@ -1,9 +1,9 @@
 // A few seeds of every simulation. sweeps.slow.test.ts runs more.
 
 import { expect, test, vi } from 'vitest';
-import { runSeed } from '../src/run.js';
-import { SIMULATIONS } from '../src/scenario.js';
-import { SimProcess } from '../src/world/process.js';
+import { runSeed } from '../src/run.ts';
+import { SIMULATIONS } from '../src/scenario.ts';
+import { SimProcess } from '../src/world/process.ts';
 
 test('simulator: an unexpected error in a periodic task fails the run', async () => {
   const { setInterval } = SimProcess.prototype;

@@ -1,11 +1,11 @@
 // Runs every simulation for many seeds, and expects no invariant to break. Each test also checks that the events of
 // interest occurred, since a run could pass by doing nothing.
 import { describe, expect, test } from 'vitest';
-import { LASTING_FAULTS } from '../src/degraded/degradation.js';
-import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
-import { HEALINGS } from '../src/scenario.js';
-import { runOnThreads } from '../src/seed-threads.js';
-import { sweep } from './run-seeds.js';
+import { LASTING_FAULTS } from '../src/degraded/degradation.ts';
+import { FAULT_KINDS } from '../src/faults/fault-kinds.ts';
+import { HEALINGS } from '../src/scenario.ts';
+import { runOnThreads } from '../src/seed-threads.ts';
+import { sweep } from './run-seeds.ts';
 
 /** These wait until all other faults have ended, or all other nodes are in sync. */
 const RARE_FAULTS = ['rollback', 'restore'];

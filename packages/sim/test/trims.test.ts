@@ -1,8 +1,8 @@
 // Trims and drops: removed records do not count as lost and must not reappear. Later records must survive.
 import { describe, expect, test } from 'vitest';
-import { checkExactlyOnce } from '../src/checkers/appends.js';
-import { checkTrimmed } from '../src/checkers/trims.js';
-import { finalOf, madeHistory, trimOf } from './made-operations.js';
+import { checkExactlyOnce } from '../src/checkers/appends.ts';
+import { checkTrimmed } from '../src/checkers/trims.ts';
+import { finalOf, madeHistory, trimOf } from './made-operations.ts';
 
 describe('exactly-once append over trims', () => {
   test.each([

@@ -1,7 +1,7 @@
 // The times that nodes report for verifications, scrubs and incidents, compared with the simulator's true time while
 // their clocks are wrong.
 import { expect, test } from 'vitest';
-import { PARTITION, ScriptedCluster } from './scripted-cluster.js';
+import { PARTITION, ScriptedCluster } from './scripted-cluster.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -3,12 +3,12 @@
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test } from 'vitest';
-import { Cluster } from '../src/cluster/cluster.js';
-import type { Machine } from '../src/cluster/machine.js';
-import { linksBetween } from '../src/faults/fault.js';
-import { Monitors } from '../src/invariants/monitors.js';
-import { SCENARIOS } from '../src/scenario.js';
-import { World } from '../src/world/world.js';
+import { Cluster } from '../src/cluster/cluster.ts';
+import type { Machine } from '../src/cluster/machine.ts';
+import { linksBetween } from '../src/faults/fault.ts';
+import { Monitors } from '../src/invariants/monitors.ts';
+import { SCENARIOS } from '../src/scenario.ts';
+import { World } from '../src/world/world.ts';
 
 const PARTITION = 'loose-busy';
 const nodeOf = ({ node }: Machine) => node ?? expect.unreachable();

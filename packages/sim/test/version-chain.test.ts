@@ -2,12 +2,12 @@
 import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { checkHistory } from '../src/checkers/check-history.js';
-import { checkVersionChains } from '../src/checkers/version-chain.js';
-import { encodeLine } from '../src/history/encode-line.js';
-import type { Operation } from '../src/history/history-line.js';
-import { parseLine } from '../src/history/parse-line.js';
-import { madeHistory, operationOf, versionAt } from './made-operations.js';
+import { checkHistory } from '../src/checkers/check-history.ts';
+import { checkVersionChains } from '../src/checkers/version-chain.ts';
+import { encodeLine } from '../src/history/encode-line.ts';
+import type { Operation } from '../src/history/history-line.ts';
+import { parseLine } from '../src/history/parse-line.ts';
+import { madeHistory, operationOf, versionAt } from './made-operations.ts';
 
 /** Extends the shorthand with ` if 7` and ` if absent`. A failed put with a condition is a conflict. */
 function callOf(text: string, index: number): Operation {

@@ -5,8 +5,8 @@ import {
   checkReadsAfterWrites,
   checkUniqueVersions,
   checkWriteOrder,
-} from '../src/checkers/versions.js';
-import { finalOf, madeHistory, operationOf, twinOf, versionAt } from './made-operations.js';
+} from '../src/checkers/versions.ts';
+import { finalOf, madeHistory, operationOf, twinOf, versionAt } from './made-operations.ts';
 
 const inPartition = (text: string, partition: string) => ({ ...operationOf(text), partition });
 

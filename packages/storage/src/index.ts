@@ -1,10 +1,10 @@
 /** Opens, migrates and checks the store in a data directory. */
 
 export type { IntegrityFinding } from '@mendlog/core';
-export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
-export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
-export { damagedPlaces, isWholeStore } from './data-dir/set-aside.js';
-export { secretOfFolder } from './data-dir/stored-secret.js';
+export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.ts';
+export { readMeta, type StoreMeta } from './data-dir/meta-file.ts';
+export { damagedPlaces, isWholeStore } from './data-dir/set-aside.ts';
+export { secretOfFolder } from './data-dir/stored-secret.ts';
 export {
   isUnused,
   type MigrationOptions,
@@ -13,10 +13,10 @@ export {
   openMigrated,
   openStore,
   setAsideUnused,
-} from './open-store.js';
-export { type SalvageReport, salvageStore } from './salvage/salvage-store.js';
-export type { IntegrityReport } from './store/integrity-report.js';
-export { LmdbStore } from './store/lmdb-store.js';
-export type { LmdbStoreOptions } from './store/store-options.js';
-export { fileThreads } from './system/file-threads.js';
-export { threadPool } from './system/thread-pool.js';
+} from './open-store.ts';
+export { type SalvageReport, salvageStore } from './salvage/salvage-store.ts';
+export type { IntegrityReport } from './store/integrity-report.ts';
+export { LmdbStore } from './store/lmdb-store.ts';
+export type { LmdbStoreOptions } from './store/store-options.ts';
+export { fileThreads } from './system/file-threads.ts';
+export { threadPool } from './system/thread-pool.ts';

@@ -5,17 +5,17 @@
 
 import { MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
-import { lockDataDir } from './data-dir/data-dir-lock.js';
-import { BLOCK_FORMAT } from './data-dir/meta-file.js';
-import { setAside } from './data-dir/set-aside.js';
-import { metaOf } from './data-dir/stored-secret.js';
-import type { MigrationOptions } from './old-formats/migrate-store.js';
-import { LmdbStore, type ReplaceStore } from './store/lmdb-store.js';
-import { setDamagedStoreAside } from './store/record-damage.js';
+import { lockDataDir } from './data-dir/data-dir-lock.ts';
+import { BLOCK_FORMAT } from './data-dir/meta-file.ts';
+import { setAside } from './data-dir/set-aside.ts';
+import { metaOf } from './data-dir/stored-secret.ts';
+import type { MigrationOptions } from './old-formats/migrate-store.ts';
+import { LmdbStore, type ReplaceStore } from './store/lmdb-store.ts';
+import { setDamagedStoreAside } from './store/record-damage.ts';
 
 export type { MigrationOptions };
 
-const loadOldFormats = /* @__PURE__ */ lazyModule(() => import('./old-formats/migrate-store.js'));
+const loadOldFormats = /* @__PURE__ */ lazyModule(() => import('./old-formats/migrate-store.ts'));
 
 /**
  * Whether a data directory has an earlier store format or an unfinished conversion. Returns false if meta.json cannot

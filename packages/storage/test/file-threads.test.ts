@@ -4,9 +4,9 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { SystemFiles } from '../src/engine/system/system-files.js';
-import { WRITE_BYTES_MAX } from '../src/system/file-thread.js';
-import { FileThreads, THREADS_MAX } from '../src/system/file-threads.js';
+import { SystemFiles } from '../src/engine/system/system-files.ts';
+import { WRITE_BYTES_MAX } from '../src/system/file-thread.ts';
+import { FileThreads, THREADS_MAX } from '../src/system/file-threads.ts';
 
 const PATIENT = { timeout: 30_000 };
 

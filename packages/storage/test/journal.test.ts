@@ -12,10 +12,10 @@ import { expectDigestsOf } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { readMeta } from '../src/data-dir/meta-file.js';
-import { LmdbDatabase } from '../src/engine/system/lmdb-database.js';
-import { SystemFiles } from '../src/engine/system/system-files.js';
-import { LmdbStore } from '../src/store/lmdb-store.js';
+import { readMeta } from '../src/data-dir/meta-file.ts';
+import { LmdbDatabase } from '../src/engine/system/lmdb-database.ts';
+import { SystemFiles } from '../src/engine/system/system-files.ts';
+import { LmdbStore } from '../src/store/lmdb-store.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

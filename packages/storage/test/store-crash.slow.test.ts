@@ -10,7 +10,7 @@ import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { forkStore } from './support/store-child.js';
+import { forkStore } from './support/store-child.ts';
 
 const ROUNDS = scaled(20);
 const REPLAY = replay('store-crash.slow.test.ts');

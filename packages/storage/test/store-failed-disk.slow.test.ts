@@ -5,8 +5,8 @@ import { expectDigestsOf } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { DiskSpace } from '../src/lmdb/disk-space.js';
-import { canFail, failNextCommit } from './support/failing-disk.js';
+import { DiskSpace } from '../src/lmdb/disk-space.ts';
+import { canFail, failNextCommit } from './support/failing-disk.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -10,9 +10,9 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { open } from 'lmdb';
 import { expect, test, vi } from 'vitest';
-import { TABLE_NAMES } from '../src/engine/tables/schema.js';
-import { corruptionIn, makeLmdbFileSafe } from '../src/lmdb/validate-file.js';
-import { LmdbStore } from '../src/store/lmdb-store.js';
+import { TABLE_NAMES } from '../src/engine/tables/schema.ts';
+import { corruptionIn, makeLmdbFileSafe } from '../src/lmdb/validate-file.ts';
+import { LmdbStore } from '../src/store/lmdb-store.ts';
 
 const SCHEMA = new Map([...TABLE_NAMES, 'probe'].map((name) => [name, {}]));
 

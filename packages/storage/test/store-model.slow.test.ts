@@ -5,8 +5,8 @@ import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { TestStore } from '@mendlog/test-support/test-store';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCommands, anyManner } from './support/store-commands.js';
-import { Oracle } from './support/store-oracle.js';
+import { anyCommands, anyManner } from './support/store-commands.ts';
+import { Oracle } from './support/store-oracle.ts';
 
 const RUNS = scaled(60);
 const REPLAY = replay('store-model.slow.test.ts');

@@ -6,8 +6,8 @@ import { spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { EVERYTHING, expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-digests';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../src/store/lmdb-store.js';
-import { fillDiskWhere } from './support/full-disk.js';
+import type { LmdbStore } from '../src/store/lmdb-store.ts';
+import { fillDiskWhere } from './support/full-disk.ts';
 
 const ROUNDS = scaled(30);
 const REPLAY = replay('store-races.slow.test.ts');

@@ -9,7 +9,7 @@ import { EVERYTHING, expectDigestsOf, framesOf, hex, tagOfFrame } from '@mendlog
 import { TestStore } from '@mendlog/test-support/test-store';
 import { open } from 'lmdb';
 import { describe, expect, test, vi } from 'vitest';
-import { Journal } from '../src/engine/journal/journal.js';
+import { Journal } from '../src/engine/journal/journal.ts';
 
 test.each([1, 4])(
   'index: digest rows take at most a hundredth of the values (records=4096, bytes=256, partitions=%d)',

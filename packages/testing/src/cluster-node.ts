@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { codeOf, toMendlogError } from '@mendlog/core';
 import { createNode, type MendlogNode, type NodeOptions } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
-import type { Network, NodeState } from './network.js';
+import type { Network, NodeState } from './network.ts';
 
 /** The node options that a test can set. The cluster sets the rest. */
 export type TestNodeOptions = Omit<

@@ -1,10 +1,10 @@
 /** An in-process cluster of real nodes for tests, with fault injection. */
 import { type Client, createClient } from '@mendlog/client';
 import { checkNames, MendlogError, toMendlogError } from '@mendlog/core';
-import { ClusterFolder, removeAbandoned } from './cluster-folder.js';
-import { ClusterNode, type TestNode, type TestNodeOptions } from './cluster-node.js';
-import { differences, notNoticed, untilNothingIsMissing } from './healing.js';
-import { Network, type NodeState } from './network.js';
+import { ClusterFolder, removeAbandoned } from './cluster-folder.ts';
+import { ClusterNode, type TestNode, type TestNodeOptions } from './cluster-node.ts';
+import { differences, notNoticed, untilNothingIsMissing } from './healing.ts';
+import { Network, type NodeState } from './network.ts';
 
 /** The options of `startCluster()`. The node options apply to every node. */
 export interface ClusterOptions extends TestNodeOptions {

@@ -3,7 +3,7 @@
  * high-latency link.
  */
 import type { Socket } from 'node:net';
-import type { LinkGate } from './link-gate.js';
+import type { LinkGate } from './link-gate.ts';
 
 /** Like a TCP window: with more than this in flight, the source is not read. */
 const WINDOW_BYTES = 4 * 1024 ** 2;

@@ -2,7 +2,7 @@
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { MendlogNode, Summary } from '@mendlog/node';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { ClusterNode } from './cluster-node.js';
+import type { ClusterNode } from './cluster-node.ts';
 
 const POLL_MS = 10;
 /** Limits on the differences collected per check and listed in an error. */

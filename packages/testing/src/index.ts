@@ -1,3 +1,3 @@
-export { type ClusterOptions, startCluster, type TestCluster } from './cluster.js';
-export type { TestNode, TestNodeOptions } from './cluster-node.js';
-export type { NodeState } from './network.js';
+export { type ClusterOptions, startCluster, type TestCluster } from './cluster.ts';
+export type { TestNode, TestNodeOptions } from './cluster-node.ts';
+export type { NodeState } from './network.ts';

@@ -4,10 +4,10 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { forward } from './forward.js';
-import type { LinkGate } from './link-gate.js';
+import { forward } from './forward.ts';
+import type { LinkGate } from './link-gate.ts';
 
-export { LinkGate, type LinkMode } from './link-gate.js';
+export { LinkGate, type LinkMode } from './link-gate.ts';
 
 const HOST = '127.0.0.1';
 const CONNECTIONS_MAX = 1000;

@@ -7,8 +7,8 @@
  * A killed instance therefore stays disconnected, although it runs in this process a little longer.
  * Nodes advertise their peer addresses, so clients use links too. Isolating a node does not cut them off.
  */
-import { Link } from './link.js';
-import { LinkGate, type LinkMode } from './link-gate.js';
+import { Link } from './link.ts';
+import { LinkGate, type LinkMode } from './link-gate.ts';
 
 /**
  * The state of a node in a test cluster. An `isolated` node is cut off from its peers, but reachable by clients. A

@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { ClusterFolder, removeAbandoned } from '../src/cluster-folder.js';
+import { ClusterFolder, removeAbandoned } from '../src/cluster-folder.ts';
 
-const BUILT = new URL('../dist/cluster-folder.js', import.meta.url).href;
+const BUILT = new URL('../src/cluster-folder.ts', import.meta.url).href;
 
 /** A process that makes a folder, says where, and then does `next`. */
 async function pathMadeBy(next: string): Promise<string> {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { startCommand } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { assert, expect, test } from 'vitest';
-import { buildFailingDisk, FailingDisk } from '../src/failing-disk.js';
+import { buildFailingDisk, FailingDisk } from '../src/failing-disk.ts';
 
 /** Starts a flush, and reports when it ends and when a later write without a flush does. */
 const programWith = (flush: string) => `

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { describe, expect, test, vi } from 'vitest';
-import { Link, LinkGate } from '../src/link.js';
+import { Link, LinkGate } from '../src/link.ts';
 
 /** An echo server behind a link. */
 class Echo implements AsyncDisposable {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { freePort } from '@mendlog/node/free-ports';
 import { expect, test, vi } from 'vitest';
-import { startCluster } from '../src/index.js';
+import { startCluster } from '../src/index.ts';
 
 vi.mock('@mendlog/node/free-ports', async (importOriginal) => {
   const original = await importOriginal<typeof import('@mendlog/node/free-ports')>();

@@ -15,9 +15,9 @@ import {
   mirror,
   restoreCluster,
   verifyClusterBackup,
-} from '../src/index.js';
-import { optionalPackage } from '../src/optional-package.js';
-import { exported, fill } from './records.js';
+} from '../src/index.ts';
+import { optionalPackage } from '../src/optional-package.ts';
+import { exported, fill } from './records.ts';
 
 test.each(['node1', 'node2', 'node3'])(
   'backup: includes the records that %s missed while isolated',

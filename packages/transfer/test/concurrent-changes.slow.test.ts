@@ -7,10 +7,10 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.js';
-import { loadFrames } from '../src/cluster/load-frames.js';
-import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { exported, fill, onFlush } from './records.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
+import { loadFrames } from '../src/cluster/load-frames.ts';
+import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.ts';
+import { exported, fill, onFlush } from './records.ts';
 
 /** The counter up to which a partition refuses new records. It asks with a delete, up to which a purge then fences. */
 async function fenceOf(client: Client, partition: string, counter: number): Promise<number> {

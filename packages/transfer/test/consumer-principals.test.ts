@@ -3,8 +3,8 @@ import { type Client, type CreateTokenOptions, createClient } from '@mendlog/cli
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.js';
-import { backupCluster, restoreCluster } from '../src/index.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
+import { backupCluster, restoreCluster } from '../src/index.ts';
 
 const { secret } = CLOSED;
 const READ = { read: ['*'] };

@@ -19,7 +19,7 @@ import {
   restoreCluster,
   savedReceipts,
   saveReceipt,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const LEFT_OUT = ['erased records of app that were left out: 2'];
 

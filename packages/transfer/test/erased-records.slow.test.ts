@@ -9,7 +9,7 @@ import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
-import { PartitionSource } from '../src/cluster/partition-source.js';
+import { PartitionSource } from '../src/cluster/partition-source.ts';
 import {
   backupCluster,
   exportFromCluster,
@@ -19,7 +19,7 @@ import {
   restorePartition,
   saveReceipt,
   verifyClusterBackup,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const valuesOf = (client: Client, name = 'app') => allValues(client.partition(name).scan());
 

@@ -2,8 +2,8 @@
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { expect, test } from 'vitest';
-import { importIntoCluster } from '../src/index.js';
-import { exported } from './records.js';
+import { importIntoCluster } from '../src/index.ts';
+import { exported } from './records.ts';
 
 const OPTIONS = { timeZone: 'America/New_York', logFormat: { pattern: '<_time>|<user>|<_message>' } };
 /** As release d24c9eb writes it. */

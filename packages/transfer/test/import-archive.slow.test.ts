@@ -9,10 +9,10 @@ import { addForeignFiles } from '@mendlog/test-support/foreign-files';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { importArchive } from '../src/index.js';
-import { archiveLine } from '../src/mirror/archive-format.js';
-import { OBJECT_BYTES_MAX } from '../src/stores/object-store.js';
-import { fill } from './records.js';
+import { importArchive } from '../src/index.ts';
+import { archiveLine } from '../src/mirror/archive-format.ts';
+import { OBJECT_BYTES_MAX } from '../src/stores/object-store.ts';
+import { fill } from './records.ts';
 
 const DAY = 'partition=api/date=2026-11-24';
 const line = (id: number) =>

@@ -5,8 +5,8 @@ import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { exportFromCluster, importArchive, importIntoCluster } from '../src/index.js';
-import { ArchivedKeys } from '../src/mirror/archived-keys.js';
+import { exportFromCluster, importArchive, importIntoCluster } from '../src/index.ts';
+import { ArchivedKeys } from '../src/mirror/archived-keys.ts';
 
 const [A, B] = ['0k3v9x2m7q1aa', '0k3v9x2m7q1ab'];
 const line = (version: string, timeMs: number, key: string, message?: string) =>

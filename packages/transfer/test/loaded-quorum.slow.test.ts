@@ -4,8 +4,8 @@ import { LmdbStore, readMeta } from '@mendlog/storage';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test, vi } from 'vitest';
-import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { exported, fill, onFlush } from './records.js';
+import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.ts';
+import { exported, fill, onFlush } from './records.ts';
 
 /** Makes all disks but that of n1 refuse the records of the partition `app`. */
 function fillDisks(cluster: BareCluster) {

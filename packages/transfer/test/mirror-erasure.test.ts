@@ -3,9 +3,9 @@
 import { allValues } from '@mendlog/test-support/collect';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { mirror } from '../src/index.js';
-import { KafkaSink } from '../src/mirror/kafka-sink.js';
-import { neverAccepted, type Sink, type SinkRecord } from '../src/mirror/sink.js';
+import { mirror } from '../src/index.ts';
+import { KafkaSink } from '../src/mirror/kafka-sink.ts';
+import { neverAccepted, type Sink, type SinkRecord } from '../src/mirror/sink.ts';
 
 test.each(['is down', 'refuses it'])(
   'mirror: a record that is erased while the target %s reaches neither the target nor the dead letters',

@@ -1,7 +1,7 @@
 // A mirror's default name decides whether it starts from the beginning.
 import { startCluster } from '@mendlog/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type MirrorOptions, mirror } from '../src/index.js';
+import { type MirrorOptions, mirror } from '../src/index.ts';
 
 test('mirror: the same bucket at another endpoint is another target', async () => {
   await using cluster = await startCluster({ nodes: 1 });

@@ -5,7 +5,7 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { mirror } from '../src/index.js';
+import { mirror } from '../src/index.ts';
 
 const SLOTS = 16;
 

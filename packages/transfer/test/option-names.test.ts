@@ -1,7 +1,7 @@
 // Every public function refuses an unknown option, before it uses any other argument.
 import { expect, test } from 'vitest';
-import * as transfer from '../src/index.js';
-import * as backup from '../src/offline/index.js';
+import * as transfer from '../src/index.ts';
+import * as backup from '../src/offline/index.ts';
 
 const functions = { ...transfer, ...backup };
 /** The position of the options, where they are not the last required argument. */

@@ -4,8 +4,8 @@ import { encodeFrame, originFromBits } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test, vi } from 'vitest';
-import { CHUNKS, type Chunk, ChunkWriter } from '../src/backup/chunks.js';
-import { backupsIn } from '../src/backup/list-backups.js';
+import { CHUNKS, type Chunk, ChunkWriter } from '../src/backup/chunks.ts';
+import { backupsIn } from '../src/backup/list-backups.ts';
 import {
   BACKUPS,
   backupIds,
@@ -14,11 +14,11 @@ import {
   nextId,
   numberOf,
   writeManifest,
-} from '../src/backup/manifest.js';
-import { pruneStore } from '../src/backup/prune-backups.js';
-import { publishBackup } from '../src/backup/publish-backup.js';
-import type { ObjectStore } from '../src/stores/object-store.js';
-import { ScheduledProcess, storeOn } from './scheduled-store.js';
+} from '../src/backup/manifest.ts';
+import { pruneStore } from '../src/backup/prune-backups.ts';
+import { publishBackup } from '../src/backup/publish-backup.ts';
+import type { ObjectStore } from '../src/stores/object-store.ts';
+import { ScheduledProcess, storeOn } from './scheduled-store.ts';
 
 type Files = Map<string, Uint8Array>;
 type Run = (store: ObjectStore) => Promise<unknown>;

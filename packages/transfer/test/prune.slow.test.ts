@@ -16,10 +16,10 @@ import { runMendlog } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { allChunksOf, readManifest, writeManifest } from '../src/backup/manifest.js';
-import { backupCluster, listBackups, pruneBackups, restoreCluster, restorePartition } from '../src/index.js';
-import { DirectoryStore } from '../src/stores/directory-store.js';
-import { exported, fill, onFlush } from './records.js';
+import { allChunksOf, readManifest, writeManifest } from '../src/backup/manifest.ts';
+import { backupCluster, listBackups, pruneBackups, restoreCluster, restorePartition } from '../src/index.ts';
+import { DirectoryStore } from '../src/stores/directory-store.ts';
+import { exported, fill, onFlush } from './records.ts';
 
 /** Each has one chunk of its own. */
 async function makeBackups(client: Client, to: string, count: number): Promise<string[]> {

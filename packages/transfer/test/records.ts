@@ -4,7 +4,7 @@ import { open } from 'node:fs/promises';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { all } from '@mendlog/test-support/collect';
 import { vi } from 'vitest';
-import { exportFromCluster } from '../src/index.js';
+import { exportFromCluster } from '../src/index.ts';
 
 export const exported = async (client: Client, name: string) =>
   (await all(exportFromCluster(client, name))).join('');

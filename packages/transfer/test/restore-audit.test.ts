@@ -4,8 +4,8 @@ import { createNode, silentLog } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { backupCluster, restoreCluster } from '../src/index.js';
-import { fill } from './records.js';
+import { backupCluster, restoreCluster } from '../src/index.ts';
+import { fill } from './records.ts';
 
 test('restore: its tokens and trims are audited, without hashes or records', async () => {
   using folder = temporaryFolder();

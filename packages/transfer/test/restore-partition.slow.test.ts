@@ -5,8 +5,8 @@ import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { backupCluster, pruneBackups, restorePartition } from '../src/index.js';
-import { exported, fill } from './records.js';
+import { backupCluster, pruneBackups, restorePartition } from '../src/index.ts';
+import { exported, fill } from './records.ts';
 
 test.each(['drop', 'trim'])(
   'partition restore: it names the backup from before a %s, and needs a new name',

@@ -13,11 +13,11 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster, type TestNode } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.js';
-import { loadFrames } from '../src/cluster/load-frames.js';
-import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { endLine, headerLine, recordLine } from '../src/offline/export-format.js';
-import { fill, onFlush } from './records.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
+import { loadFrames } from '../src/cluster/load-frames.ts';
+import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.ts';
+import { endLine, headerLine, recordLine } from '../src/offline/export-format.ts';
+import { fill, onFlush } from './records.ts';
 
 /** Consumes until the condition holds, and resolves to the values. */
 async function consumed(client: Client, isDone: (values: unknown[]) => boolean | Promise<boolean>) {

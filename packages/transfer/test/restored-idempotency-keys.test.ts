@@ -5,8 +5,8 @@ import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { backupCluster, pruneBackups, restoreCluster, saveReceipt } from '../src/index.js';
-import { onFlush } from './records.js';
+import { backupCluster, pruneBackups, restoreCluster, saveReceipt } from '../src/index.ts';
+import { onFlush } from './records.ts';
 
 const append = (client: Client, key: string) =>
   client.partition('audit').append(key, { idempotencyKey: key });

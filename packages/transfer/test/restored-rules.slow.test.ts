@@ -14,8 +14,8 @@ import {
   restoreCluster,
   restorePartition,
   saveReceipt,
-} from '../src/index.js';
-import { fill } from './records.js';
+} from '../src/index.ts';
+import { fill } from './records.ts';
 
 const eager = () => startCluster({ nodes: 1, retention: { intervalMs: 100 } });
 const trimmed = (client: Client, name: string) =>

@@ -3,8 +3,8 @@ import { type Client, createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, test } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.js';
-import { backupCluster, restoreCluster } from '../src/index.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
+import { backupCluster, restoreCluster } from '../src/index.ts';
 
 const secret = 'the secret of these clusters';
 const CLOSED = { secret, access: 'tokens' } as const;

@@ -8,8 +8,8 @@ import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { mirror } from '../src/index.js';
-import { S3Store } from '../src/stores/s3-store.js';
+import { mirror } from '../src/index.ts';
+import { S3Store } from '../src/stores/s3-store.ts';
 
 // Without the pauses between attempts.
 vi.mock('@mendlog/core', async (load) => ({ ...(await load()), backoffMs: () => 0 }));

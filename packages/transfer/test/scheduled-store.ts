@@ -1,5 +1,5 @@
 // Processes that share a store, and whose operations on it take effect only when a test says so.
-import type { ObjectStore } from '../src/stores/object-store.js';
+import type { ObjectStore } from '../src/stores/object-store.ts';
 
 /** A store in memory. Each operation first waits for `before`. */
 export function storeOn(files: Map<string, Uint8Array>, before = async (): Promise<void> => {}): ObjectStore {

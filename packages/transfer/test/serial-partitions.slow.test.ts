@@ -18,10 +18,10 @@ import {
   mirror,
   restoreCluster,
   restorePartition,
-} from '../src/index.js';
-import { ArchiveSink } from '../src/mirror/archive-sink.js';
-import { KafkaSink } from '../src/mirror/kafka-sink.js';
-import { openStore } from '../src/stores/open-store.js';
+} from '../src/index.ts';
+import { ArchiveSink } from '../src/mirror/archive-sink.ts';
+import { KafkaSink } from '../src/mirror/kafka-sink.ts';
+import { openStore } from '../src/stores/open-store.ts';
 
 vi.setConfig({ testTimeout: 90_000 });
 

@@ -7,10 +7,10 @@ import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.js';
-import { PartitionSource } from '../src/cluster/partition-source.js';
-import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { fill } from './records.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
+import { PartitionSource } from '../src/cluster/partition-source.ts';
+import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.ts';
+import { fill } from './records.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
 afterEach(() => vi.restoreAllMocks());

@@ -7,16 +7,16 @@ import { allValues } from '@mendlog/test-support/collect';
 import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { readManifest, writeManifest } from '../src/backup/manifest.js';
+import { readManifest, writeManifest } from '../src/backup/manifest.ts';
 import {
   backupCluster,
   exportFromCluster,
   restoreCluster,
   restorePartition,
   verifyClusterBackup,
-} from '../src/index.js';
-import { openStore } from '../src/stores/open-store.js';
-import { onFlush } from './records.js';
+} from '../src/index.ts';
+import { openStore } from '../src/stores/open-store.ts';
+import { onFlush } from './records.ts';
 
 async function single() {
   const cluster = await BareCluster.start(1);

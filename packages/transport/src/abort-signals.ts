@@ -1,8 +1,8 @@
 /** Helpers for abort signals. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Runtime } from './runtime.js';
-import { tasksOf } from './tasks/index.js';
+import type { Runtime } from './runtime.ts';
+import { tasksOf } from './tasks/index.ts';
 
 /**
  * Throws BAD_REQUEST if the value is neither undefined nor an AbortSignal. Avoids `instanceof`, which would reject a

@@ -4,15 +4,15 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import { WebSocketServer } from 'ws';
-import { PROGRESS_PONG, watchArrivals } from './arrival-progress.js';
-import type { ConnectionFaults, Refusal } from './connection-faults.js';
-import { formatGrant, GRANT_HEADER } from './connection-limits.js';
-import { refusalOfProtocols } from './previous-release.js';
-import { type ConditionNotice, latestCommon, NODE_HEADER, PEER_PROTOCOLS, PROTOCOLS } from './protocol.js';
-import type { Runtime } from './runtime.js';
-import { ServedConnections, type ServedConnectionsOptions } from './served-connections.js';
-import { systemRuntime } from './system-runtime.js';
-import { messageSocketOf } from './websocket.js';
+import { PROGRESS_PONG, watchArrivals } from './arrival-progress.ts';
+import type { ConnectionFaults, Refusal } from './connection-faults.ts';
+import { formatGrant, GRANT_HEADER } from './connection-limits.ts';
+import { refusalOfProtocols } from './previous-release.ts';
+import { type ConditionNotice, latestCommon, NODE_HEADER, PEER_PROTOCOLS, PROTOCOLS } from './protocol.ts';
+import type { Runtime } from './runtime.ts';
+import { ServedConnections, type ServedConnectionsOptions } from './served-connections.ts';
+import { systemRuntime } from './system-runtime.ts';
+import { messageSocketOf } from './websocket.ts';
 
 export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingMessage> {
   readonly runtime?: Runtime;

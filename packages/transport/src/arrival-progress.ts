@@ -4,7 +4,7 @@
  */
 import type { Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { systemRuntime } from './system-runtime.js';
+import { systemRuntime } from './system-runtime.ts';
 
 const REPORT_MS = 100;
 /** The smallest socket read that counts as progress. Smaller ones are pings, delivery receipts and the like. */

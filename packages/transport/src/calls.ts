@@ -3,10 +3,10 @@
  * type parameter of the connection. Responses are not validated against that type.
  */
 import { toMendlogError } from '@mendlog/core';
-import type { Cancellation } from './abandonment.js';
-import { CreditWindow } from './flow-control.js';
-import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.js';
-import type { Lane } from './socket.js';
+import type { Cancellation } from './abandonment.ts';
+import { CreditWindow } from './flow-control.ts';
+import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.ts';
+import type { Lane } from './socket.ts';
 
 export interface CallOptions {
   /** Aborting rejects the call with CONNECTION_LOST and sends a cancellation to the node. */

@@ -2,7 +2,7 @@
  * Counts connection faults under stable reason labels and logs them with the remote address. Logging is rate
  * limited: excess faults are only counted, and the next line reports how many were not logged.
  */
-import { systemRuntime } from './system-runtime.js';
+import { systemRuntime } from './system-runtime.ts';
 
 export const FAULT_REASONS = [
   /** Bytes that are not valid HTTP, WebSocket frames or protocol messages. */

@@ -13,26 +13,26 @@
 
 import type { Duplex } from 'node:stream';
 import { type Backoff, backoffMs, LIMITS, MendlogError } from '@mendlog/core';
-import { callsOver } from './calls.js';
-import { Link } from './link/link.js';
+import { callsOver } from './calls.ts';
+import { Link } from './link/link.ts';
 import {
   decodeResponse,
   encodeRequest,
   ITEM_OVERHEAD_BYTES,
   type RequestMessage,
   type ResponseMessage,
-} from './messages.js';
-import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
-import { type PendingCall, PendingCalls } from './pending-calls.js';
-import { CLOCK_ID, CONDITION_ID, DRAINED_CLOSE_CODE, hasLanes, NOTICE_ID } from './protocol.js';
-import { DEFECT, defectOf } from './redial-rule.js';
-import type { Timer } from './runtime.js';
-import { ServerClock } from './server-clock.js';
-import { SilenceDetector } from './silence-detector.js';
-import type { Dial, DialEvents, Lane, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
-import { type OpenSocket, SpareSocket } from './spare-socket.js';
-import { type Task, tasksOf } from './tasks/index.js';
-import { systemNetwork } from './websocket.js';
+} from './messages.ts';
+import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.ts';
+import { type PendingCall, PendingCalls } from './pending-calls.ts';
+import { CLOCK_ID, CONDITION_ID, DRAINED_CLOSE_CODE, hasLanes, NOTICE_ID } from './protocol.ts';
+import { DEFECT, defectOf } from './redial-rule.ts';
+import type { Timer } from './runtime.ts';
+import { ServerClock } from './server-clock.ts';
+import { SilenceDetector } from './silence-detector.ts';
+import type { Dial, DialEvents, Lane, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
+import { type OpenSocket, SpareSocket } from './spare-socket.ts';
+import { type Task, tasksOf } from './tasks/index.ts';
+import { systemNetwork } from './websocket.ts';
 
 export interface ConnectionKey {
   /** Proof of the cluster secret, for the peer procedures. */

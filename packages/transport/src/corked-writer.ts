@@ -9,7 +9,7 @@
 
 import type { Writable } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { systemRuntime } from './system-runtime.js';
+import { systemRuntime } from './system-runtime.ts';
 
 const PART_BYTES = 65_536;
 

@@ -5,7 +5,7 @@
  * is reset to their earliest deadline. Each call thus costs one comparison, plus a shared scan whenever the
  * oldest deadline passes, at most every few milliseconds.
  */
-import type { Runtime, Timer } from './runtime.js';
+import type { Runtime, Timer } from './runtime.ts';
 export interface Due {
   /** When the call times out, on the runtime's monotonic clock. */
   readonly deadlineMs: number;

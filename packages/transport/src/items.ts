@@ -3,8 +3,8 @@
  * the server pauses until some are consumed. With a plain `subscribe`, an item is consumed when `onData`
  * returns; here, when the next item is requested.
  */
-import type { SubscribeOptions } from './calls.js';
-import { CreditWindow } from './flow-control.js';
+import type { SubscribeOptions } from './calls.ts';
+import { CreditWindow } from './flow-control.ts';
 
 export interface ItemsOptions {
   /** The size of the flow-control window. The default and maximum is LIMITS.subscriptionBytesMax. */

@@ -20,8 +20,8 @@
 
 import { type ErrorShape, isErrorCode, MendlogError, noteReceived } from '@mendlog/core';
 import { Packr, Unpackr } from 'msgpackr';
-import { asBuffer } from './as-buffer.js';
-import { isTraceparent } from './tracing.js';
+import { asBuffer } from './as-buffer.ts';
+import { isTraceparent } from './tracing.ts';
 
 export interface CallMessage {
   readonly id: number;

@@ -9,7 +9,7 @@
 
 import type { LookupAddress } from 'node:dns';
 import { lruCache } from '@mendlog/core';
-import type { Runtime } from './runtime.js';
+import type { Runtime } from './runtime.ts';
 
 export interface Resolution {
   /** The addresses from the last successful lookup. Empty if the name has never been resolved. */

@@ -1,10 +1,10 @@
 /** The interface between an outgoing call and the connection that sends it. */
 import { MendlogError } from '@mendlog/core';
-import type { Cancellation } from './abandonment.js';
-import { NodeSilence } from './abort-signals.js';
-import type { CallMessage, SubscribeMessage } from './messages.js';
-import type { PendingCall } from './pending-calls.js';
-import type { Lane } from './socket.js';
+import type { Cancellation } from './abandonment.ts';
+import { NodeSilence } from './abort-signals.ts';
+import type { CallMessage, SubscribeMessage } from './messages.ts';
+import type { PendingCall } from './pending-calls.ts';
+import type { Lane } from './socket.ts';
 
 export type OutgoingCall = (Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'>) & {
   readonly lane?: Lane | undefined;

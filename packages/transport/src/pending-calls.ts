@@ -4,11 +4,11 @@
  */
 
 import { drainingError, MendlogError } from '@mendlog/core';
-import { GRANT_DEFAULT, type Grant, isWithin } from './connection-limits.js';
-import { Deadlines } from './deadlines.js';
-import type { ResponseMessage } from './messages.js';
-import type { Runtime } from './runtime.js';
-import type { Lane } from './socket.js';
+import { GRANT_DEFAULT, type Grant, isWithin } from './connection-limits.ts';
+import { Deadlines } from './deadlines.ts';
+import type { ResponseMessage } from './messages.ts';
+import type { Runtime } from './runtime.ts';
+import type { Lane } from './socket.ts';
 
 export interface PendingCall {
   readonly id: number;

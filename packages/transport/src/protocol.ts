@@ -3,7 +3,7 @@
  * common one, so consecutive releases are compatible. A release has two: between nodes and gateways, the same messages
  * travel in lanes (link/link.ts).
  */
-import { PREVIOUS_LINK_PROTOCOL, PREVIOUS_PROTOCOL } from './previous-release.js';
+import { PREVIOUS_LINK_PROTOCOL, PREVIOUS_PROTOCOL } from './previous-release.ts';
 
 export const PROTOCOLS: readonly string[] = ['mendlog.11', PREVIOUS_PROTOCOL];
 

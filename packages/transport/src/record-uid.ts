@@ -1,5 +1,5 @@
 import { APPEND_KEY_BYTES, frameAppendKeyAt } from '@mendlog/core';
-import { asBuffer } from './as-buffer.js';
+import { asBuffer } from './as-buffer.ts';
 
 /** What all versions of one append have in common: its append key in hex. Any other record has only its version. */
 export function uidOf(frame: Uint8Array, version: string): string {

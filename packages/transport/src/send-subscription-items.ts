@@ -3,8 +3,8 @@
  * cancellation it calls the generator's `return()`, so that its `finally` blocks release their resources.
  */
 import { MendlogError } from '@mendlog/core';
-import type { Credits } from './flow-control.js';
-import { ITEM_OVERHEAD_BYTES } from './messages.js';
+import type { Credits } from './flow-control.ts';
+import { ITEM_OVERHEAD_BYTES } from './messages.ts';
 
 export interface Sending {
   readonly credits: Credits;

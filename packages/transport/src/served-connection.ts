@@ -1,19 +1,19 @@
 import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
-import { Abandonment } from './abandonment.js';
-import type { FaultReason } from './connection-faults.js';
-import { type Grant, isWithin } from './connection-limits.js';
-import { hasMoreValuesThan } from './count-values.js';
-import { Deadlines } from './deadlines.js';
-import { Credits } from './flow-control.js';
-import { Link } from './link/link.js';
+import { Abandonment } from './abandonment.ts';
+import type { FaultReason } from './connection-faults.ts';
+import { type Grant, isWithin } from './connection-limits.ts';
+import { hasMoreValuesThan } from './count-values.ts';
+import { Deadlines } from './deadlines.ts';
+import { Credits } from './flow-control.ts';
+import { Link } from './link/link.ts';
 import {
   type CallMessage,
   decodeRequest,
   encodeResponse,
   type ResponseMessage,
   type SubscribeMessage,
-} from './messages.js';
-import { errorIn } from './previous-release.js';
+} from './messages.ts';
+import { errorIn } from './previous-release.ts';
 import {
   CLOCK_ID,
   CONDITION_ID,
@@ -21,10 +21,10 @@ import {
   DRAINED_CLOSE_CODE,
   hasLanes,
   NOTICE_ID,
-} from './protocol.js';
-import type { Runtime, Timer } from './runtime.js';
-import { sendItems } from './send-subscription-items.js';
-import type { Lane, MessageSocket, SocketEvents } from './socket.js';
+} from './protocol.ts';
+import type { Runtime, Timer } from './runtime.ts';
+import { sendItems } from './send-subscription-items.ts';
+import type { Lane, MessageSocket, SocketEvents } from './socket.ts';
 
 /** Resolves to the response or, for a subscription, to an async iterable of items. */
 export type CallHandler = (call: IncomingCall) => Promise<unknown>;

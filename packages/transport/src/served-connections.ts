@@ -4,13 +4,13 @@
  */
 
 import { type ErrorShape, LIMITS } from '@mendlog/core';
-import type { ConnectionFaults, Refusal } from './connection-faults.js';
-import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
-import type { ConditionNotice } from './protocol.js';
-import type { Runtime } from './runtime.js';
-import { type CallHandler, ServedConnection } from './served-connection.js';
-import type { MessageSocket } from './socket.js';
-import { type Task, tasksOf } from './tasks/index.js';
+import type { ConnectionFaults, Refusal } from './connection-faults.ts';
+import { GRANT_DEFAULT, type Grant } from './connection-limits.ts';
+import type { ConditionNotice } from './protocol.ts';
+import type { Runtime } from './runtime.ts';
+import { type CallHandler, ServedConnection } from './served-connection.ts';
+import type { MessageSocket } from './socket.ts';
+import { type Task, tasksOf } from './tasks/index.ts';
 
 /** The options of ServedConnections. `Request` is the type of a connection's handshake request. */
 export interface ServedConnectionsOptions<Request> {

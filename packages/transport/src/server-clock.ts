@@ -6,7 +6,7 @@
  * its first reading, 0, and the server reports more. A reading is older than it says when it arrives, so the estimate
  * is behind by a one-way trip, and a deadline can only pass early.
  */
-import type { Clock } from './runtime.js';
+import type { Clock } from './runtime.ts';
 
 /**
  * The number of recent readings kept. The least delayed one is used, so a delayed reading does no harm, and clock drift

@@ -3,7 +3,7 @@
  * own result. Calls with different keys do not wait for each other.
  */
 import { chunksOf, MendlogError } from '@mendlog/core';
-import type { Runtime } from './runtime.js';
+import type { Runtime } from './runtime.ts';
 
 /** The items of one call, in the order of their submission. */
 export type Batch<Item> = [Item, ...Item[]];

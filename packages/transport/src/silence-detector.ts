@@ -8,9 +8,9 @@
  * so it is suspected only after twice its recent delay (at most twice the usual time).
  */
 
-import { SUSPECT_AFTER_MS_DEFAULT } from './protocol.js';
-import type { Runtime } from './runtime.js';
-import { type Task, tasksOf } from './tasks/index.js';
+import { SUSPECT_AFTER_MS_DEFAULT } from './protocol.ts';
+import type { Runtime } from './runtime.ts';
+import { type Task, tasksOf } from './tasks/index.ts';
 
 const SUSPECT_CHECKS = 5;
 const SILENT_CHECKS = 20;

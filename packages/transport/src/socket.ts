@@ -2,8 +2,8 @@
 
 import type { Duplex } from 'node:stream';
 import type { MendlogError } from '@mendlog/core';
-import type { Grant } from './connection-limits.js';
-import type { Runtime } from './runtime.js';
+import type { Grant } from './connection-limits.ts';
+import type { Runtime } from './runtime.ts';
 
 /**
  * The priority of a message between nodes: `control` for heartbeats, `call` for requests that a caller waits for, and

@@ -7,12 +7,12 @@
  * report that on the spare.
  */
 import type { MendlogError } from '@mendlog/core';
-import { decodeResponse } from './messages.js';
-import { CONDITION_ID, hasLanes } from './protocol.js';
-import type { SocketState } from './redial-rule.js';
-import type { Runtime, Timer } from './runtime.js';
-import { ServerClock } from './server-clock.js';
-import type { DialEvents, Handshake, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
+import { decodeResponse } from './messages.ts';
+import { CONDITION_ID, hasLanes } from './protocol.ts';
+import type { SocketState } from './redial-rule.ts';
+import type { Runtime, Timer } from './runtime.ts';
+import { ServerClock } from './server-clock.ts';
+import type { DialEvents, Handshake, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
 
 export interface OpenSocket {
   readonly socket: MessageSocket;

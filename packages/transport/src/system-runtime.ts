@@ -5,7 +5,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import promised from 'node:timers/promises';
-import type { Runtime } from './runtime.js';
+import type { Runtime } from './runtime.ts';
 
 /** The longest delay that `setTimeout` supports. A longer one would fire immediately. */
 const DELAY_MS_MAX = 2 ** 31 - 1;

@@ -7,7 +7,7 @@
 import { createRequire } from 'node:module';
 import type { MendlogError } from '@mendlog/core';
 import type * as OpenTelemetry from '@opentelemetry/api';
-import { hasSpareDescriptors } from './file-descriptors.js';
+import { hasSpareDescriptors } from './file-descriptors.ts';
 
 type Api = typeof OpenTelemetry;
 

@@ -1,7 +1,7 @@
 /** Repeats a call until the cluster can serve it, for programs that start together with their cluster. */
 import { type Backoff, backoffMs, MendlogError, toMendlogError } from '@mendlog/core';
-import { checkSignal, LinkedAbort, untilAborted } from './abort-signals.js';
-import type { Runtime } from './runtime.js';
+import { checkSignal, LinkedAbort, untilAborted } from './abort-signals.ts';
+import type { Runtime } from './runtime.ts';
 
 /** The options of a call that waits for the cluster. */
 export interface ReadyOptions {

@@ -6,15 +6,15 @@ import type { LookupFunction } from 'node:net';
 import type { Writable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
-import { watchArrivals } from './arrival-progress.js';
-import { GRANT_HEADER, parseGrant } from './connection-limits.js';
-import { CorkedWriter } from './corked-writer.js';
-import { NameLookups, type Resolution } from './name-lookups.js';
-import { refusalOfProtocols } from './previous-release.js';
-import { NODE_HEADER, PROTOCOLS } from './protocol.js';
-import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.js';
-import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
-import { systemRuntime } from './system-runtime.js';
+import { watchArrivals } from './arrival-progress.ts';
+import { GRANT_HEADER, parseGrant } from './connection-limits.ts';
+import { CorkedWriter } from './corked-writer.ts';
+import { NameLookups, type Resolution } from './name-lookups.ts';
+import { refusalOfProtocols } from './previous-release.ts';
+import { NODE_HEADER, PROTOCOLS } from './protocol.ts';
+import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.ts';
+import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
+import { systemRuntime } from './system-runtime.ts';
 
 /** The handshake timeout, which must exceed LOOKUP_WAIT_MS. Node.js restarts it when the DNS lookup ends. */
 const HANDSHAKE_TIMEOUT_MS = 2000;

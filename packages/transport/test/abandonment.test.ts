@@ -1,7 +1,7 @@
 // The abort signal of a call that its caller has abandoned, whether the handler first accesses it before or after
 // that.
 import { expect, test } from 'vitest';
-import { Abandonment } from '../src/abandonment.js';
+import { Abandonment } from '../src/abandonment.ts';
 
 test('abandonment: the signal aborts with the reason (accessed before)', () => {
   const abandonment = new Abandonment();

@@ -4,10 +4,10 @@ import { connect, type Socket } from 'node:net';
 import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
 import { describe, expect, test } from 'vitest';
-import { ConnectionFaults, FAULT_LINES_PER_MINUTE_MAX, type FaultReason } from '../src/connection-faults.js';
-import { encodeRequest } from '../src/messages.js';
-import { PROTOCOLS } from '../src/protocol.js';
-import { TestServer } from './test-server.js';
+import { ConnectionFaults, FAULT_LINES_PER_MINUTE_MAX, type FaultReason } from '../src/connection-faults.ts';
+import { encodeRequest } from '../src/messages.ts';
+import { PROTOCOLS } from '../src/protocol.ts';
+import { TestServer } from './test-server.ts';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
 

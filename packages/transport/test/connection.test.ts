@@ -6,10 +6,10 @@ import { soon } from '@mendlog/test-support/eventually';
 import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { Connection } from '../src/connection.js';
-import { decodeResponse, encodeRequest } from '../src/messages.js';
-import { PROTOCOLS } from '../src/protocol.js';
-import { type TestCalls, TestServer } from './test-server.js';
+import { Connection } from '../src/connection.ts';
+import { decodeResponse, encodeRequest } from '../src/messages.ts';
+import { PROTOCOLS } from '../src/protocol.ts';
+import { type TestCalls, TestServer } from './test-server.ts';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
 

@@ -5,10 +5,10 @@ import { soon } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { CorkedWriter } from '../src/corked-writer.js';
-import { decodeResponse, encodeRequest } from '../src/messages.js';
-import { PROTOCOLS } from '../src/protocol.js';
-import { TestServer } from './test-server.js';
+import { CorkedWriter } from '../src/corked-writer.ts';
+import { decodeResponse, encodeRequest } from '../src/messages.ts';
+import { PROTOCOLS } from '../src/protocol.ts';
+import { TestServer } from './test-server.ts';
 
 /** Writes as they come to the stream's lowest level. */
 function countWrites(socket: Socket): { count: number } {

@@ -5,11 +5,11 @@ import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { untilSilent } from '../src/abort-signals.js';
-import { Deadlines, type Due } from '../src/deadlines.js';
-import { decodeResponse, encodeRequest } from '../src/messages.js';
-import { systemRuntime } from '../src/system-runtime.js';
-import { TestServer } from './test-server.js';
+import { untilSilent } from '../src/abort-signals.ts';
+import { Deadlines, type Due } from '../src/deadlines.ts';
+import { decodeResponse, encodeRequest } from '../src/messages.ts';
+import { systemRuntime } from '../src/system-runtime.ts';
+import { TestServer } from './test-server.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -1,7 +1,7 @@
 // The runs of consecutive versions in which a tail remembers the records that it has delivered.
 import { LIMITS } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { hasVersion, runsBelow, type VersionRun, withVersion } from '../src/tail/delivered-runs.js';
+import { hasVersion, runsBelow, type VersionRun, withVersion } from '../src/tail/delivered-runs.ts';
 
 const COUNT = 211;
 

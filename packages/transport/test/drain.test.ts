@@ -1,6 +1,6 @@
 // A draining server answers what it has accepted, and its callers learn which calls it has not.
 import { expect, test, vi } from 'vitest';
-import { TestServer } from './test-server.js';
+import { TestServer } from './test-server.ts';
 
 const NOT_EXECUTED = { retryable: true, details: { isDraining: true } };
 

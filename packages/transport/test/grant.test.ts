@@ -5,11 +5,11 @@ import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
 import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { Connection } from '../src/connection.js';
-import { formatGrant, parseGrant } from '../src/connection-limits.js';
-import { decodeResponse, encodeRequest } from '../src/messages.js';
-import { PROTOCOLS } from '../src/protocol.js';
-import { type TestCalls, TestServer } from './test-server.js';
+import { Connection } from '../src/connection.ts';
+import { formatGrant, parseGrant } from '../src/connection-limits.ts';
+import { decodeResponse, encodeRequest } from '../src/messages.ts';
+import { PROTOCOLS } from '../src/protocol.ts';
+import { type TestCalls, TestServer } from './test-server.ts';
 
 const overloaded = { name: 'MendlogError', code: 'OVERLOADED' };
 const bytes = LIMITS.connectionBytesMax;

@@ -17,7 +17,7 @@ test('helper thread: one that could not load is started again after 10 s, althou
   writeFileSync(
     main,
     `const { parentPort } = require('node:worker_threads');
-    import('${new URL('../dist/threads/index.js', import.meta.url)}').then(
+    import('${new URL('../src/threads/index.ts', import.meta.url)}').then(
       ({ ThreadCalls }) => new ThreadCalls(parentPort, { double: (value) => 2 * value }),
     );`,
   );

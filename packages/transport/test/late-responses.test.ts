@@ -1,10 +1,10 @@
 // A connection to a node that still sends, but receives nothing.
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Connection } from '../src/connection.js';
-import { encodeResponse } from '../src/messages.js';
-import type { Dial } from '../src/socket.js';
-import { systemRuntime } from '../src/system-runtime.js';
+import { Connection } from '../src/connection.ts';
+import { encodeResponse } from '../src/messages.ts';
+import type { Dial } from '../src/socket.ts';
+import { systemRuntime } from '../src/system-runtime.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -5,9 +5,9 @@ import { brotliCompressSync } from 'node:zlib';
 import { LIMITS } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { CHUNK_BYTES_MAX, chunkFrame } from '../src/link/frames.js';
-import { Link } from '../src/link/link.js';
-import type { Lane } from '../src/socket.js';
+import { CHUNK_BYTES_MAX, chunkFrame } from '../src/link/frames.ts';
+import { Link } from '../src/link/link.ts';
+import type { Lane } from '../src/socket.ts';
 
 const MIB = 1024 * 1024;
 const ARRAY = Buffer.of(0x95);

@@ -2,9 +2,9 @@
 import * as fc from 'fast-check';
 import { pack } from 'msgpackr';
 import { expect, test, vi } from 'vitest';
-import { hasMoreValuesThan } from '../src/count-values.js';
-import { encodeRequest } from '../src/messages.js';
-import { TestServer } from './test-server.js';
+import { hasMoreValuesThan } from '../src/count-values.ts';
+import { encodeRequest } from '../src/messages.ts';
+import { TestServer } from './test-server.ts';
 
 test('memory: values are counted without decoding them', async () => {
   const long = fc

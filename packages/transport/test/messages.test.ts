@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
-import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../src/messages.js';
+import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../src/messages.ts';
 
 const decodeCall = (bytes: Uint8Array) => {
   const message = decodeRequest(bytes);

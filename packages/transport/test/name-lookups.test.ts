@@ -2,8 +2,8 @@
 import type { LookupAddress } from 'node:dns';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LOOKUP_WAIT_MS, NAMES_MAX, NameLookups } from '../src/name-lookups.js';
-import { systemRuntime } from '../src/system-runtime.js';
+import { LOOKUP_WAIT_MS, NAMES_MAX, NameLookups } from '../src/name-lookups.ts';
+import { systemRuntime } from '../src/system-runtime.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 beforeEach(() => useFakeTimers());

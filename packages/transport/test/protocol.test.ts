@@ -3,7 +3,7 @@
 import { soon } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { TestServer } from './test-server.js';
+import { TestServer } from './test-server.ts';
 
 const OLD = ['mendlog.25'];
 const NEXT = ['mendlog.26', 'mendlog.25'];

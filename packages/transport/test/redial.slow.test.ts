@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { soon } from '@mendlog/test-support/eventually';
 import { afterAll, beforeAll, test, vi } from 'vitest';
-import { TestServer } from './test-server.js';
+import { TestServer } from './test-server.ts';
 
 /** The delay of each name that leads to loopback. No other name exists. */
 const lookupMs = new Map([['127.0.0.1', 0]]);

@@ -1,12 +1,12 @@
 // A call's deadline counts from when it was sent. Both ends have their own clock, and the test carries their messages.
 import { toMendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { Connection } from '../src/connection.js';
-import { GRANT_DEFAULT } from '../src/connection-limits.js';
-import { ServedConnection } from '../src/served-connection.js';
-import type { DialEvents } from '../src/socket.js';
-import { systemRuntime } from '../src/system-runtime.js';
-import type { TestCalls } from './test-server.js';
+import { Connection } from '../src/connection.ts';
+import { GRANT_DEFAULT } from '../src/connection-limits.ts';
+import { ServedConnection } from '../src/served-connection.ts';
+import type { DialEvents } from '../src/socket.ts';
+import { systemRuntime } from '../src/system-runtime.ts';
+import type { TestCalls } from './test-server.ts';
 
 const TIMEOUT_MS = 5000;
 

@@ -1,7 +1,7 @@
 // How items are gathered into calls, and how a failed call is sent again in parts.
 import { expect, test } from 'vitest';
-import { atIterationEnd, SharedCalls, sendInParts } from '../src/shared-calls.js';
-import { systemRuntime } from '../src/system-runtime.js';
+import { atIterationEnd, SharedCalls, sendInParts } from '../src/shared-calls.ts';
+import { systemRuntime } from '../src/system-runtime.ts';
 
 function recorder(): { readonly sent: number[][]; send(items: number[]): Promise<number[]> } {
   const sent: number[][] = [];

@@ -2,8 +2,8 @@
 
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { SilenceDetector } from '../src/silence-detector.js';
-import { systemRuntime } from '../src/system-runtime.js';
+import { SilenceDetector } from '../src/silence-detector.ts';
+import { systemRuntime } from '../src/system-runtime.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -2,10 +2,10 @@
 import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
 import { describe, expect, test } from 'vitest';
-import type { Connection } from '../src/connection.js';
-import { type ItemsOptions, itemsOf } from '../src/items.js';
-import { decodeResponse, encodeRequest, ITEM_OVERHEAD_BYTES } from '../src/messages.js';
-import { type TestCalls, TestServer } from './test-server.js';
+import type { Connection } from '../src/connection.ts';
+import { type ItemsOptions, itemsOf } from '../src/items.ts';
+import { decodeResponse, encodeRequest, ITEM_OVERHEAD_BYTES } from '../src/messages.ts';
+import { type TestCalls, TestServer } from './test-server.ts';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
 

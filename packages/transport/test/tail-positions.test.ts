@@ -1,9 +1,9 @@
 // The positions from which a tail can resume without skipping a record.
 import { describe, expect, test } from 'vitest';
-import { CHECKPOINTS_MAX, ReplicaComparison } from '../src/tail/replica-comparison.js';
-import { lowWaterOf, TailCursorTracker } from '../src/tail/tail-cursor.js';
-import { TailGaps } from '../src/tail/tail-gaps.js';
-import type { TailEnd } from '../src/tail/tail-messages.js';
+import { CHECKPOINTS_MAX, ReplicaComparison } from '../src/tail/replica-comparison.ts';
+import { lowWaterOf, TailCursorTracker } from '../src/tail/tail-cursor.ts';
+import { TailGaps } from '../src/tail/tail-gaps.ts';
+import type { TailEnd } from '../src/tail/tail-messages.ts';
 
 const ALL = ['a', 'b', 'c'];
 const at = (storeId: string, arrival: number) => ({ storeId, arrival, ordinal: 0 });

@@ -1,8 +1,8 @@
 import { MendlogError } from '@mendlog/core';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { systemRuntime } from '../src/system-runtime.js';
-import { isStrictByEnvironment, supervise, tasksOf, UNFINISHED } from '../src/tasks/index.js';
+import { systemRuntime } from '../src/system-runtime.ts';
+import { isStrictByEnvironment, supervise, tasksOf, UNFINISHED } from '../src/tasks/index.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 beforeEach(() => useFakeTimers());

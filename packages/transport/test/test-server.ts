@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
-import type { Abandonment } from '../src/abandonment.js';
-import { type BinaryAdapter, type BinaryAdapterOptions, createBinaryAdapter } from '../src/adapter.js';
-import type { Mutation, Query, Subscription } from '../src/calls.js';
-import { Connection, type ConnectionOptions } from '../src/connection.js';
-import { ConnectionFaults } from '../src/connection-faults.js';
-import { PROTOCOLS } from '../src/protocol.js';
+import type { Abandonment } from '../src/abandonment.ts';
+import { type BinaryAdapter, type BinaryAdapterOptions, createBinaryAdapter } from '../src/adapter.ts';
+import type { Mutation, Query, Subscription } from '../src/calls.ts';
+import { Connection, type ConnectionOptions } from '../src/connection.ts';
+import { ConnectionFaults } from '../src/connection-faults.ts';
+import { PROTOCOLS } from '../src/protocol.ts';
 
 interface Context {
   readonly authorization: string | undefined;

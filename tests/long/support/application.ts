@@ -1,7 +1,7 @@
 // An application in an enclosure, which has only a token and calls the REST API.
 import { eventually } from '@mendlog/test-support/eventually';
 import { expect } from 'vitest';
-import { CURL, type Enclosure } from './enclosure.js';
+import { CURL, type Enclosure } from './enclosure.ts';
 
 /** Enough that each node coordinates some, and that a fourth node receives some. */
 const PARTITIONS = ['a', 'b', 'c', 'd', 'e', 'f'];

@@ -1,7 +1,7 @@
 // A Docker engine in an enclosure, with stand-ins for the base images, so that ops/Dockerfile builds without a network.
 import { join } from 'node:path';
-import { ROOT } from '../../system/support/project.js';
-import { CACHE, type Enclosure } from './enclosure.js';
+import { ROOT } from '../../system/support/project.ts';
+import { CACHE, type Enclosure } from './enclosure.ts';
 
 /** The sources of the release from which the tests upgrade. */
 export const PREVIOUS_RELEASE = join(CACHE, 'previous-release');

@@ -1,8 +1,8 @@
 // An installation of the chart, in a namespace of its own.
 import { randomUUID } from 'node:crypto';
-import { CHART, type Values } from '../../system/support/chart.js';
-import { Application } from './application.js';
-import type { Enclosure } from './enclosure.js';
+import { CHART, type Values } from '../../system/support/chart.ts';
+import { Application } from './application.ts';
+import type { Enclosure } from './enclosure.ts';
 
 /** The chart's own requests would leave no room for a fourth node on two cores. */
 const resources = { requests: { cpu: '50m', memory: '128Mi' } };

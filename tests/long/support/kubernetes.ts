@@ -1,6 +1,6 @@
 // A one-machine Kubernetes cluster in an enclosure. Needs `scripts/install-tools.sh docker kubernetes`.
-import { CURL, ENGINES, type Enclosure } from './enclosure.js';
-import { LaggingDns } from './lagging-dns.js';
+import { CURL, ENGINES, type Enclosure } from './enclosure.ts';
+import { LaggingDns } from './lagging-dns.ts';
 
 const NETWORKS = {
   IPv4: { machine: '10.77.0.1', bits: 24, pods: '10.77.0.0/24', services: '10.96.0.0/16' },

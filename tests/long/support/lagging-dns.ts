@@ -1,6 +1,6 @@
 // A DNS server whose answers can be outdated, as those of a cache are. It stands in for CoreDNS.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Enclosure } from './enclosure.js';
+import type { Enclosure } from './enclosure.ts';
 
 const POLL_MS = 500;
 

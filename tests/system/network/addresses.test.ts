@@ -3,9 +3,9 @@
 import { eventually } from '@mendlog/test-support/eventually';
 import { NODE_IDS } from '@mendlog/test-support/nodes';
 import { expect } from 'vitest';
-import { isolatedTest } from './support/isolated-test.js';
-import { NetworkedCluster, nameOf } from './support/networked-cluster.js';
-import { Workload } from './support/workload.js';
+import { isolatedTest } from './support/isolated-test.ts';
+import { NetworkedCluster, nameOf } from './support/networked-cluster.ts';
+import { Workload } from './support/workload.ts';
 
 for (const ending of ['shuts down', 'vanishes'])
   isolatedTest(`addresses: each node in turn ${ending}, and returns at a new one`, async (folder) => {

@@ -4,10 +4,10 @@ import type { Health } from '@mendlog/node';
 import { eventually } from '@mendlog/test-support/eventually';
 import { NODE_IDS } from '@mendlog/test-support/nodes';
 import { expect } from 'vitest';
-import { type Host, run } from '../support/namespaces.js';
-import { isolatedTest } from './support/isolated-test.js';
-import { NetworkedCluster, partitionOf } from './support/networked-cluster.js';
-import { Workload } from './support/workload.js';
+import { type Host, run } from '../support/namespaces.ts';
+import { isolatedTest } from './support/isolated-test.ts';
+import { NetworkedCluster, partitionOf } from './support/networked-cluster.ts';
+import { Workload } from './support/workload.ts';
 
 const SAMPLE_MS = 500;
 

@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type Command, startCommand } from '@mendlog/test-support/command';
-import { OPS, outputOf, run } from './namespaces.js';
-import { ROOT } from './project.js';
+import { OPS, outputOf, run } from './namespaces.ts';
+import { ROOT } from './project.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

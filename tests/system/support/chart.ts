@@ -1,6 +1,6 @@
 // Renders the Helm chart. The types cover the fields that the tests read.
 import { join } from 'node:path';
-import { OPS, parseYaml, run } from './namespaces.js';
+import { OPS, parseYaml, run } from './namespaces.ts';
 
 export const CHART = join(OPS, 'helm/mendlog');
 const NAMESPACE = 'logs';

@@ -3,7 +3,7 @@ import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { launchChromium, openPage } from './console.js';
+import { launchChromium, openPage } from './console.ts';
 
 export const START_MS = Date.UTC(2026, 0, 5, 12);
 export let browser: Browser;

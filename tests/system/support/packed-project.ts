@@ -1,5 +1,5 @@
 // A project that has installed the packed `mendlog` package.
-import { Project, ROOT } from './project.js';
+import { Project, ROOT } from './project.ts';
 
 /** `more` is passed to `npm install`. */
 export async function packedProject(more: string): Promise<Project> {

@@ -1,11 +1,11 @@
-// Serves this checkout to a browser: built packages as they are, test files transpiled, and bare imports mapped as the
+// Serves this checkout to a browser: TypeScript without its types, and bare imports mapped as the
 // `browser` condition of each package's exports says.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
+import { stripTypeScriptTypes } from 'node:module';
 import { join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { listenLocally } from '@mendlog/test-support/listen';
-import ts from 'typescript';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const MEDIA_TYPES: Readonly<Record<string, string>> = {
@@ -15,7 +15,7 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
 };
 
 interface Manifest {
-  readonly exports: Readonly<Record<string, { browser?: { default: string }; default: string }>>;
+  readonly exports: Readonly<Record<string, string | { browser: string }>>;
 }
 
 export interface PageServer extends AsyncDisposable {
@@ -61,7 +61,7 @@ function entryOf(name: string): string {
   const manifest: Manifest = JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'));
   const entry = manifest.exports['.'];
   if (entry === undefined) throw new Error(`@mendlog/${name} exports nothing`);
-  return `/packages/${name}/${normalize(entry.browser?.default ?? entry.default)}`;
+  return `/packages/${name}/${normalize(typeof entry === 'string' ? entry : entry.browser)}`;
 }
 
 function sendFile(response: ServerResponse, path: string): void {
@@ -70,11 +70,10 @@ function sendFile(response: ServerResponse, path: string): void {
     return;
   }
   const file = join(root, normalize(path));
-  const source = file.replace(/\.js$/, '.ts');
-  if (existsSync(file)) {
-    send(response, MEDIA_TYPES[file.split('.').at(-1) ?? ''] ?? 'text/plain', readFileSync(file));
-  } else if (existsSync(source)) send(response, 'text/javascript', transpile(readFileSync(source, 'utf8')));
-  else response.writeHead(404).end();
+  if (!existsSync(file)) response.writeHead(404).end();
+  else if (file.endsWith('.ts'))
+    send(response, 'text/javascript', stripTypeScriptTypes(readFileSync(file, 'utf8')));
+  else send(response, MEDIA_TYPES[file.split('.').at(-1) ?? ''] ?? 'text/plain', readFileSync(file));
 }
 
 /** The text of each file of vectors, by call. */
@@ -86,11 +85,6 @@ function vectorFiles(): Record<string, string> {
       readFileSync(join(folder, name), 'utf8'),
     ]),
   );
-}
-
-function transpile(source: string): string {
-  const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2025 };
-  return ts.transpileModule(source, { compilerOptions }).outputText;
 }
 
 function send(response: ServerResponse, mediaType: string, body: string | Uint8Array): void {

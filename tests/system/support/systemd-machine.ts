@@ -3,7 +3,7 @@
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from '@mendlog/test-support/command';
-import { type Host, outputOf, startContainer, stopContainer } from './namespaces.js';
+import { type Host, outputOf, startContainer, stopContainer } from './namespaces.ts';
 
 const SERVICE_USER = 900;
 /** The package and its user are already there, and all machines share /root. */

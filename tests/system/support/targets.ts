@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { GetObjectCommand, paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import { Consumer } from '@platformatic/kafka';
-import type { KafkaBroker } from '../../../bench/src/targets/kafka-broker.js';
-import { BUCKET, type S3Server } from '../../../bench/src/targets/s3-server.js';
+import type { KafkaBroker } from '../../../bench/src/targets/kafka-broker.ts';
+import { BUCKET, type S3Server } from '../../../bench/src/targets/s3-server.ts';
 
 export interface Mirrored {
   readonly partition: string;

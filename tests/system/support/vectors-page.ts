@@ -1,7 +1,7 @@
 // Runs all vectors on the kernel in the browser. `?scalar` in the URL selects the variant without SIMD.
 
-import type * as Browser from '../../../packages/merkle/src/browser.js';
-import { allCases } from '../../../packages/merkle/test/all-cases.js';
+import type * as Browser from '../../../packages/merkle/src/browser.ts';
+import { allCases } from '../../../packages/merkle/test/all-cases.ts';
 
 export interface PageOutcome {
   readonly kind: string;

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { freePorts } from '@mendlog/node/free-ports';
-import { fromNpm, inKit, pinned } from '../kits.js';
-import { randomValues } from '../random-values.js';
-import type { System } from '../system.js';
+import { fromNpm, inKit, pinned } from '../kits.ts';
+import { randomValues } from '../random-values.ts';
+import type { System } from '../system.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 const CONSISTENCY = { quorum: 4, all: 5 };

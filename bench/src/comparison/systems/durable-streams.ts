@@ -1,10 +1,10 @@
 /** The reference server of Durable Streams, on files: one process and one copy. An address is the URL of a stream. */
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mendlog/node/free-ports';
-import { pinned } from '../kits.js';
-import { HOST, partitionNames, type System } from '../system.js';
+import { pinned } from '../kits.ts';
+import { HOST, partitionNames, type System } from '../system.ts';
 
-const SERVER_PROCESS = fileURLToPath(new URL('../durable-streams-process.js', import.meta.url));
+const SERVER_PROCESS = fileURLToPath(new URL('../durable-streams-process.ts', import.meta.url));
 
 export const durableStreams: System = {
   id: 'durable-streams',

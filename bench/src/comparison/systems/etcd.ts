@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
-import { updateOwnKeys } from '../../load/own-keys.js';
-import { fromNpm, inKit, pinned } from '../kits.js';
-import { randomValues } from '../random-values.js';
-import { HOST, type Site, type System } from '../system.js';
+import { updateOwnKeys } from '../../load/own-keys.ts';
+import { fromNpm, inKit, pinned } from '../kits.ts';
+import { randomValues } from '../random-values.ts';
+import { HOST, type Site, type System } from '../system.ts';
 
 interface Etcd3 {
   Etcd3: new (

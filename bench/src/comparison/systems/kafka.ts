@@ -5,10 +5,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts } from '@mendlog/node/free-ports';
-import { coalesce } from '../coalesce.js';
-import { fromNpm, inKit, pinned } from '../kits.js';
-import { randomValues } from '../random-values.js';
-import { HOST, type Site, type System } from '../system.js';
+import { coalesce } from '../coalesce.ts';
+import { fromNpm, inKit, pinned } from '../kits.ts';
+import { randomValues } from '../random-values.ts';
+import { HOST, type Site, type System } from '../system.ts';
 
 export const TOPIC = 'bench';
 const CLUSTER_ID = 'bWVuZGxvZy1iZW5jaC0wMQ';

@@ -1,12 +1,12 @@
 /** Mendlog with its defaults. Its addresses are each partition's coordinator, followed by all nodes. */
 
 import { bytesCodec, createClient } from '@mendlog/client';
-import { conditionalPuts } from '../../load/conditional-puts.js';
-import { updateOwnKeys } from '../../load/own-keys.js';
-import { pinned } from '../kits.js';
-import { randomValues } from '../random-values.js';
-import { OURS } from '../results.js';
-import { partitionNames, roundRobin, type System } from '../system.js';
+import { conditionalPuts } from '../../load/conditional-puts.ts';
+import { updateOwnKeys } from '../../load/own-keys.ts';
+import { pinned } from '../kits.ts';
+import { randomValues } from '../random-values.ts';
+import { OURS } from '../results.ts';
+import { partitionNames, roundRobin, type System } from '../system.ts';
 
 export const mendlog: System = {
   id: 'mendlog',

@@ -3,10 +3,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
-import { type Update, updateOwnKeys } from '../../load/own-keys.js';
-import { fromNpm, inKit, pinned } from '../kits.js';
-import { randomValues } from '../random-values.js';
-import { HOST, partitionNames, roundRobin, type Site, type System } from '../system.js';
+import { type Update, updateOwnKeys } from '../../load/own-keys.ts';
+import { fromNpm, inKit, pinned } from '../kits.ts';
+import { randomValues } from '../random-values.ts';
+import { HOST, partitionNames, roundRobin, type Site, type System } from '../system.ts';
 
 interface Connection {
   close(): Promise<void>;

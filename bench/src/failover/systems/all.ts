@@ -1,7 +1,7 @@
 /** The systems, in the order of the table. */
-import { etcd } from './etcd.js';
-import { kafka } from './kafka.js';
-import { mendlog } from './mendlog.js';
-import { nats } from './nats.js';
+import { etcd } from './etcd.ts';
+import { kafka } from './kafka.ts';
+import { mendlog } from './mendlog.ts';
+import { nats } from './nats.ts';
 
 export const CONTENDERS = [mendlog, nats, etcd, kafka];

@@ -1,8 +1,8 @@
 /** etcd through its JSON API, because the circuit breaker of its Node.js client would add to the pause. */
-import { randomValues } from '../../comparison/random-values.js';
-import { roundRobin } from '../../comparison/system.js';
-import { isLeader, startEtcd, etcd as system } from '../../comparison/systems/etcd.js';
-import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.js';
+import { randomValues } from '../../comparison/random-values.ts';
+import { roundRobin } from '../../comparison/system.ts';
+import { isLeader, startEtcd, etcd as system } from '../../comparison/systems/etcd.ts';
+import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
 
 export const etcd: Contender = {
   system,

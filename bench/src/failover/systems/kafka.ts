@@ -1,9 +1,9 @@
 /** Kafka with a producer for each broker, which it asks for the leader, so that two never wait for the failed one. */
-import { fromNpm } from '../../comparison/kits.js';
-import { randomValues } from '../../comparison/random-values.js';
-import { roundRobin } from '../../comparison/system.js';
-import { type Kafka, startKafka, kafka as system, TOPIC } from '../../comparison/systems/kafka.js';
-import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS } from '../contender.js';
+import { fromNpm } from '../../comparison/kits.ts';
+import { randomValues } from '../../comparison/random-values.ts';
+import { roundRobin } from '../../comparison/system.ts';
+import { type Kafka, startKafka, kafka as system, TOPIC } from '../../comparison/systems/kafka.ts';
+import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS } from '../contender.ts';
 
 /** The optimizing compiler would take the cores for the whole life of these brokers. */
 const JVM = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+PerfDisableSharedMem'];

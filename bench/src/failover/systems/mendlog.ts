@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { freePorts } from '@mendlog/node/free-ports';
-import { NODE_PROCESS, THIS_CHECKOUT } from '../../cluster/checkout.js';
-import { metricSum, seesItsPeers } from '../../cluster/gauges.js';
-import { randomValues } from '../../comparison/random-values.js';
-import { HOST } from '../../comparison/system.js';
-import { mendlog as system } from '../../comparison/systems/mendlog.js';
-import { type Contender, VALUE_BYTES } from '../contender.js';
+import { NODE_PROCESS } from '../../cluster/checkout.ts';
+import { metricSum, seesItsPeers } from '../../cluster/gauges.ts';
+import { randomValues } from '../../comparison/random-values.ts';
+import { HOST } from '../../comparison/system.ts';
+import { mendlog as system } from '../../comparison/systems/mendlog.ts';
+import { type Contender, VALUE_BYTES } from '../contender.ts';
 
 const SAMPLE_MS = 200;
 const METRICS_TIMEOUT_MS = 5000;
@@ -22,7 +22,7 @@ export const mendlog: Contender = {
     const peers = Object.fromEntries(urls.map((url, i) => [`node${i + 1}`, url]));
     for (const [id, url] of Object.entries(peers)) {
       const options = { id, peers, dataDir: join(folder, id), listen: new URL(url).host };
-      processes.start(process.execPath, [join(THIS_CHECKOUT, NODE_PROCESS), JSON.stringify(options)]);
+      processes.start(process.execPath, [NODE_PROCESS, JSON.stringify(options)]);
     }
     await processes.until(async () => {
       for (const url of urls)

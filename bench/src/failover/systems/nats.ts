@@ -1,15 +1,15 @@
 /** NATS JetStream with a connection to each server, because a single one takes minutes to leave a frozen server. */
-import { fromNpm } from '../../comparison/kits.js';
-import { randomValues } from '../../comparison/random-values.js';
-import { roundRobin } from '../../comparison/system.js';
+import { fromNpm } from '../../comparison/kits.ts';
+import { randomValues } from '../../comparison/random-values.ts';
+import { roundRobin } from '../../comparison/system.ts';
 import {
   addStream,
   connectTo,
   type JetStream,
   startNats,
   nats as system,
-} from '../../comparison/systems/nats.js';
-import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.js';
+} from '../../comparison/systems/nats.ts';
+import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
 
 const STREAM = 'bench';
 

@@ -1,5 +1,5 @@
 /**
- * A client process that transfers money, one transfer at a time: `teller-process.js NAME SEED URL...`. It sends a
+ * A client process that transfers money, one transfer at a time: `teller-process.ts NAME SEED URL...`. It sends a
  * `Receipt` for each. After SIGTERM it finishes its transfer and exits. An error that no fault explains ends it.
  */
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,7 +7,7 @@ import { type AtomicWrite, createClient } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { isExpected } from '@mendlog/sim';
-import { ACCOUNTS, BANK, OPENING_BALANCE, type Receipt, type Transfer } from './books.js';
+import { ACCOUNTS, BANK, OPENING_BALANCE, type Receipt, type Transfer } from './books.ts';
 
 const AMOUNT_MAX = 60;
 const CALL_TIMEOUT_MS = 2500;

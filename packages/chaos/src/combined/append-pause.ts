@@ -1,5 +1,5 @@
 /** Measures the longest time for which a partition acknowledges no append. */
-import type { Run } from './run.js';
+import type { Run } from './run.ts';
 
 const APPEND_INTERVAL_MS = 20;
 

@@ -4,11 +4,11 @@
  */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { Seeded } from '@mendlog/core/conformance';
-import { flipBits } from './flip-bits.js';
-import type { PartialFailures } from './partial-failures.js';
-import type { Run } from './run.js';
-import type { ServedNode } from './served-node.js';
-import { fillDisk, freeDisk, hasMounts } from './small-disks.js';
+import { flipBits } from './flip-bits.ts';
+import type { PartialFailures } from './partial-failures.ts';
+import type { Run } from './run.ts';
+import type { ServedNode } from './served-node.ts';
+import { fillDisk, freeDisk, hasMounts } from './small-disks.ts';
 
 type Kind = 'kill' | 'kill-all' | 'full-disk' | 'restore' | 'flip' | 'partial';
 

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { freePort, freePorts } from '@mendlog/node/free-ports';
 import { FailingDisk } from '@mendlog/testing/failing-disk';
-import { DISK_KINDS, type Fault, failDisk, NODE_IDS, type NodeId } from '../fault.js';
-import { linkStatesUnder } from '../link-states.js';
-import type { Network } from '../network.js';
-import type { Run } from './run.js';
-import { ServedNode } from './served-node.js';
+import { DISK_KINDS, type Fault, failDisk, NODE_IDS, type NodeId } from '../fault.ts';
+import { linkStatesUnder } from '../link-states.ts';
+import type { Network } from '../network.ts';
+import type { Run } from './run.ts';
+import { ServedNode } from './served-node.ts';
 
 /** The most epochs that a membership change may take: four, and three more if a busy node makes it start over once. */
 const EPOCHS_MAX = 7;

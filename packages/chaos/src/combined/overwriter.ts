@@ -2,7 +2,7 @@
 
 import { type Client, jsonCodec, type Partition } from '@mendlog/client';
 import { outcomesOf } from '@mendlog/client/internal';
-import type { Run } from './run.js';
+import type { Run } from './run.ts';
 
 const KEYS = 40;
 /**

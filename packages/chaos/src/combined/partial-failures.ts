@@ -4,11 +4,11 @@
  */
 import type { Partition } from '@mendlog/client';
 import type { Seeded } from '@mendlog/core/conformance';
-import { describeFault, type FaultKind } from '../fault.js';
-import { subjectOf } from '../schedule.js';
-import { longestPause } from './append-pause.js';
-import type { Members } from './members.js';
-import type { Run } from './run.js';
+import { describeFault, type FaultKind } from '../fault.ts';
+import { subjectOf } from '../schedule.ts';
+import { longestPause } from './append-pause.ts';
+import type { Members } from './members.ts';
+import type { Run } from './run.ts';
 
 export const PARTIAL_KINDS: readonly FaultKind[] = [
   'stop',

@@ -12,17 +12,17 @@ import { type Client, createClient } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
 import { freePort } from '@mendlog/node/free-ports';
 import { backupCluster, restoreCluster } from '@mendlog/transfer';
-import { availableFaults } from '../available-faults.js';
-import { Network } from '../network.js';
-import type { ChaosOptions } from '../options.js';
-import { Faults } from './faults.js';
-import { Members } from './members.js';
-import { Overwriter } from './overwriter.js';
-import { PARTIAL_KINDS, PartialFailures } from './partial-failures.js';
-import type { Run } from './run.js';
-import { Secrets } from './secrets.js';
-import { ServedNode } from './served-node.js';
-import { CONSUMER, Stream, type StreamPlan } from './stream.js';
+import { availableFaults } from '../available-faults.ts';
+import { Network } from '../network.ts';
+import type { ChaosOptions } from '../options.ts';
+import { Faults } from './faults.ts';
+import { Members } from './members.ts';
+import { Overwriter } from './overwriter.ts';
+import { PARTIAL_KINDS, PartialFailures } from './partial-failures.ts';
+import type { Run } from './run.ts';
+import { Secrets } from './secrets.ts';
+import { ServedNode } from './served-node.ts';
+import { CONSUMER, Stream, type StreamPlan } from './stream.ts';
 
 const PLANS: readonly StreamPlan[] = [
   // This partition keeps enough records for some to be compressed.

@@ -1,7 +1,7 @@
 /** The state shared by the parts of a combined chaos run. The run ends at the first violation. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@mendlog/core';
-import { until } from '../polling.js';
+import { until } from '../polling.ts';
 
 export class Run {
   readonly folder: string;

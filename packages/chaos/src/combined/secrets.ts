@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { type Client, jsonCodec } from '@mendlog/client';
 import { appendUnkeyed } from '@mendlog/client/internal';
 import { markerOf, markersIn } from '@mendlog/sim';
-import type { Run } from './run.js';
+import type { Run } from './run.ts';
 
 const PARTITION = 'secrets';
 const BATCH_RECORDS = 30;

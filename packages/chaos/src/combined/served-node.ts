@@ -4,9 +4,9 @@ import { closeSync, cpSync, existsSync, mkdirSync, openSync, rmSync } from 'node
 import { join } from 'node:path';
 import type { Health } from '@mendlog/node';
 import { Child } from '@mendlog/testing/child';
-import { fetchJson } from '../polling.js';
-import type { Run } from './run.js';
-import { hasMounts, mountDisk, unmountDisk } from './small-disks.js';
+import { fetchJson } from '../polling.ts';
+import type { Run } from './run.ts';
+import { hasMounts, mountDisk, unmountDisk } from './small-disks.ts';
 
 const SETTINGS = {
   MENDLOG_RETENTION_INTERVAL_MS: '3000',

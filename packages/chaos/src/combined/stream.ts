@@ -4,8 +4,8 @@ import type { Client, ConsumeOptions, CreatePartitionOptions, Partition } from '
 import { jsonCodec } from '@mendlog/client';
 import { outcomesOf } from '@mendlog/client/internal';
 import type { Partitions } from '@mendlog/node';
-import { type Acknowledged, type Line, lineOf, Reading } from './ledger.js';
-import type { Run } from './run.js';
+import { type Acknowledged, type Line, lineOf, Reading } from './ledger.ts';
+import type { Run } from './run.ts';
 
 export interface StreamPlan {
   readonly name: string;

@@ -1,9 +1,9 @@
 /** `mendlog alert`: checks a rule at intervals, prints and posts its notifications, and saves its progress. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { warn } from '../terminal/standard-error.js';
-import { Checker, NO_PROGRESS } from './checker.js';
-import { ClusterCalls } from './cluster-calls.js';
-import { jsonLines, textLines, webhookBody } from './message.js';
+import { warn } from '../terminal/standard-error.ts';
+import { Checker, NO_PROGRESS } from './checker.ts';
+import { ClusterCalls } from './cluster-calls.ts';
+import { jsonLines, textLines, webhookBody } from './message.ts';
 import {
   type AlertOptions,
   consoleUrlOf,
@@ -11,9 +11,9 @@ import {
   ruleOf,
   stateDirectoryOf,
   webhookUrlOf,
-} from './options.js';
-import { StateFile } from './state-file.js';
-import { Webhook } from './webhook.js';
+} from './options.ts';
+import { StateFile } from './state-file.ts';
+import { Webhook } from './webhook.ts';
 
 export async function runAlert(
   names: string,

@@ -6,9 +6,9 @@ import { bytesCodec, type ReadRecord, type ScanOptions } from '@mendlog/client';
 import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { type CompiledPlan, planQuery, type Reading, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
-import type { ClusterCalls } from './cluster-calls.js';
-import type { Arrival, LateLines, Run } from './late-lines.js';
-import type { AlertRule } from './rule.js';
+import type { ClusterCalls } from './cluster-calls.ts';
+import type { Arrival, LateLines, Run } from './late-lines.ts';
+import type { AlertRule } from './rule.ts';
 
 /** How far a partition has been read. */
 export interface Position {

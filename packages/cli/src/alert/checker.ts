@@ -10,14 +10,14 @@
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { QueryRow } from '@mendlog/query';
-import { warn } from '../terminal/standard-error.js';
-import { Arrivals, type Heads, type Position } from './arrivals.js';
-import type { ClusterCalls } from './cluster-calls.js';
-import { FIRST_JUDGEMENT, type Judgement, judge } from './judge.js';
-import { LateLines } from './late-lines.js';
-import { missedReadings } from './missed-checks.js';
-import { AlertQueries } from './queries.js';
-import { type AlertRule, type Finding, type LateNotice, periodOf, type Reading } from './rule.js';
+import { warn } from '../terminal/standard-error.ts';
+import { Arrivals, type Heads, type Position } from './arrivals.ts';
+import type { ClusterCalls } from './cluster-calls.ts';
+import { FIRST_JUDGEMENT, type Judgement, judge } from './judge.ts';
+import { LateLines } from './late-lines.ts';
+import { missedReadings } from './missed-checks.ts';
+import { AlertQueries } from './queries.ts';
+import { type AlertRule, type Finding, type LateNotice, periodOf, type Reading } from './rule.ts';
 
 /** The state that each check of an alert passes on to the next. */
 export interface Progress {

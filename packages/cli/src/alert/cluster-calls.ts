@@ -7,7 +7,7 @@ import type { Client } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.ts';
 
 const RETRY_MS = 1000;
 

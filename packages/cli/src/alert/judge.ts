@@ -1,5 +1,5 @@
 /** Decides the state of an alert from its counts, and which changes of state are announced. */
-import type { AlertRule, Finding, Reading } from './rule.js';
+import type { AlertRule, Finding, Reading } from './rule.ts';
 
 export interface Judgement {
   /** The state that the latest notification announced. */

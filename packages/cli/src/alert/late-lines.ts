@@ -4,7 +4,7 @@
  * sender's backlog, form a run, and each run gets one notification.
  */
 import { joinTimes, NO_TIME, type QueryRow } from '@mendlog/query';
-import { type LateNotice, SAMPLES_MAX } from './rule.js';
+import { type LateNotice, SAMPLES_MAX } from './rule.ts';
 
 export interface Arrival {
   readonly writtenMs: number;

@@ -3,11 +3,11 @@
  * it cannot become markup.
  */
 import type { QueryRow } from '@mendlog/query';
-import { durationText } from '../flags/value-parsers.js';
-import { safeJson, safeText } from '../terminal/terminal-text.js';
-import { type AlertRule, type Finding, type LateNotice, periodOf } from './rule.js';
-import { sampleOf } from './sample.js';
-import { literal } from './slack-text.js';
+import { durationText } from '../flags/value-parsers.ts';
+import { safeJson, safeText } from '../terminal/terminal-text.ts';
+import { type AlertRule, type Finding, type LateNotice, periodOf } from './rule.ts';
+import { sampleOf } from './sample.ts';
+import { literal } from './slack-text.ts';
 
 type Subject = Finding | LateNotice;
 

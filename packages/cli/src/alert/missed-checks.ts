@@ -1,6 +1,6 @@
 /** Replays the checks that were missed while the alert or the cluster was down, using match counts per time bucket. */
 import { MendlogError, type TimeWindow, toMendlogError } from '@mendlog/core';
-import type { Reading } from './rule.js';
+import type { Reading } from './rule.ts';
 
 /** Counts matches per time bucket, keyed by each bucket's start time. Buckets start at multiples of their width. */
 type CountBuckets = (window: TimeWindow, widthMs: number) => Promise<ReadonlyMap<number, number>>;

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
-import { sha256 } from '../common/locked-state.js';
-import { targetOf } from '../connection/connect-cluster.js';
-import { environmentToken } from '../connection/token-variable.js';
-import { patternsOf } from '../search/partition-argument.js';
-import type { CheckOptions } from './cluster-calls.js';
-import { type AlertRule, expectFilter } from './rule.js';
+import { sha256 } from '../common/locked-state.ts';
+import { targetOf } from '../connection/connect-cluster.ts';
+import { environmentToken } from '../connection/token-variable.ts';
+import { patternsOf } from '../search/partition-argument.ts';
+import type { CheckOptions } from './cluster-calls.ts';
+import { type AlertRule, expectFilter } from './rule.ts';
 
 export interface AlertOptions extends CheckOptions {
   readonly over: number;

@@ -1,10 +1,10 @@
 /** The queries of an alert, which select records by event time. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import type { QueryRow } from '@mendlog/query';
-import { kindOf } from '../search/query-warnings.js';
-import { warn } from '../terminal/standard-error.js';
-import type { ClusterCalls } from './cluster-calls.js';
-import { type AlertRule, periodOf, SAMPLES_MAX } from './rule.js';
+import { kindOf } from '../search/query-warnings.ts';
+import { warn } from '../terminal/standard-error.ts';
+import type { ClusterCalls } from './cluster-calls.ts';
+import { type AlertRule, periodOf, SAMPLES_MAX } from './rule.ts';
 
 interface Counted {
   readonly count: number;

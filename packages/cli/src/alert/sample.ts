@@ -3,7 +3,7 @@
  * request's headers, so a record that does not fit is shown as its level, message, error and as many fields as fit.
  */
 import type { QueryRow } from '@mendlog/query';
-import { escaped, literal } from './slack-text.js';
+import { escaped, literal } from './slack-text.ts';
 
 /** The names of errors and their parts, such as `err.message`, `errorMessage`, `exc_info` and Serilog's `@x`. */
 const ERROR = /(^|[._])(err|exception|exc(?![a-z])|thrown|throwable|cause|reason|stack|traceback|@x$)/i;

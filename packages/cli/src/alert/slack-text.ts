@@ -1,5 +1,5 @@
 /** Escapes text for Slack, so that it cannot become markup. */
-import { safeText } from '../terminal/terminal-text.js';
+import { safeText } from '../terminal/terminal-text.ts';
 
 /** A backtick could end the code block and has no escape in Slack, so it is written as in JSON. */
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '`': '\\u0060' };

@@ -6,11 +6,11 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
-import { expandPath } from '../common/expand-path.js';
-import { LockedState, sha256 } from '../common/locked-state.js';
-import { warn } from '../terminal/standard-error.js';
-import type { Progress } from './checker.js';
-import type { AlertRule } from './rule.js';
+import { expandPath } from '../common/expand-path.ts';
+import { LockedState, sha256 } from '../common/locked-state.ts';
+import { warn } from '../terminal/standard-error.ts';
+import type { Progress } from './checker.ts';
+import type { AlertRule } from './rule.ts';
 
 const FORMAT = 1;
 

@@ -12,8 +12,8 @@ import {
   settingsOfFile,
   settingsOfOptions,
 } from '@mendlog/node/config';
-import { expandPath } from './expand-path.js';
-import { whyUnreadable } from './file-errors.js';
+import { expandPath } from './expand-path.ts';
+import { whyUnreadable } from './file-errors.ts';
 
 const DEFAULT_FILE = 'mendlog.json';
 const FILE_BYTES_MAX = 1024 * 1024;

@@ -7,8 +7,8 @@ import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'no
 import { dirname, join, parse } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { flushNames, tryLockFile, writeDurably } from '@mendlog/storage/files';
-import { whyUnreadable } from './file-errors.js';
-import { outputFailure } from './signals.js';
+import { whyUnreadable } from './file-errors.ts';
+import { outputFailure } from './signals.ts';
 
 interface StateOptions {
   readonly format: number;

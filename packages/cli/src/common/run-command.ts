@@ -1,7 +1,7 @@
 /** Runs a command, handles signals, prints any error as one line, and sets the exit status. */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
-import { safeText } from '../terminal/terminal-text.js';
-import { Interrupted, outputFailure, untilSignal } from './signals.js';
+import { safeText } from '../terminal/terminal-text.ts';
+import { Interrupted, outputFailure, untilSignal } from './signals.ts';
 
 export type CommandRun = (signal: AbortSignal) => Promise<number>;
 

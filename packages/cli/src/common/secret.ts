@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { type DecodedSecret, MendlogError } from '@mendlog/core';
 import { clusterSecrets } from '@mendlog/node/config';
-import { whyUnreadable } from './file-errors.js';
+import { whyUnreadable } from './file-errors.ts';
 
 const VARIABLE = 'MENDLOG_CLUSTER_SECRET';
 /** Node.js decodes every invalid UTF-8 byte in an environment variable to this character. */

@@ -6,12 +6,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
-import { readConfig } from '../common/config.js';
-import { readSecret } from '../common/secret.js';
-import { listed } from '../flags/value-parsers.js';
-import { authorizationFor, needsToken } from './credentials.js';
-import { notMendlog, restCall, useCredentials } from './rest-call.js';
-import { environmentToken } from './token-variable.js';
+import { readConfig } from '../common/config.ts';
+import { readSecret } from '../common/secret.ts';
+import { listed } from '../flags/value-parsers.ts';
+import { authorizationFor, needsToken } from './credentials.ts';
+import { notMendlog, restCall, useCredentials } from './rest-call.ts';
+import { environmentToken } from './token-variable.ts';
 
 export interface ClusterOptions {
   readonly cluster?: readonly string[];

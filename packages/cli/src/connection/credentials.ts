@@ -4,7 +4,7 @@
  */
 import { decodeSecret, MendlogError } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
-import { TOKEN_VARIABLE } from './token-variable.js';
+import { TOKEN_VARIABLE } from './token-variable.ts';
 
 export interface Credentials {
   readonly token?: string | undefined;

@@ -1,7 +1,7 @@
 /** REST requests to a node or gateway, for operations that the client library does not cover. */
 import { causeOf, codeOf, isErrorCode, MendlogError, messageOf } from '@mendlog/core';
-import { authorizationFor, type Credentials } from './credentials.js';
-import { requestText } from './http-text.js';
+import { authorizationFor, type Credentials } from './credentials.ts';
+import { requestText } from './http-text.ts';
 
 export interface RestCall {
   readonly method?: string;

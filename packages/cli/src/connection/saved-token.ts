@@ -2,8 +2,8 @@
 import type { Client, CreatedToken, CreateTokenOptions, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { endsInSeparator, grantBeyond } from '@mendlog/core/cluster';
-import { readPrivateFile, writePrivateFile } from '../common/private-file.js';
-import { retryDuringStartup } from './startup-retry.js';
+import { readPrivateFile, writePrivateFile } from '../common/private-file.ts';
+import { retryDuringStartup } from './startup-retry.ts';
 
 /**
  * Returns the token in the file if it is still valid. Otherwise creates a token and saves it there. Rejects with

@@ -1,12 +1,12 @@
 /** The console's demo actions. They run in the demo's own process, so no node or gateway can perform them. */
 import { MendlogError } from '@mendlog/core';
 import type { DemoAction, DemoState } from '@mendlog/node';
-import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.js';
-import { GatewayApi } from '../local-cluster/gateway-api.js';
-import { counted } from '../terminal/format-numbers.js';
-import { BlockCorrupter } from './corrupt-block.js';
-import type { Stage } from './scenario.js';
-import { TRAFFIC, Traffic } from './traffic.js';
+import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.ts';
+import { GatewayApi } from '../local-cluster/gateway-api.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { BlockCorrupter } from './corrupt-block.ts';
+import type { Stage } from './scenario.ts';
+import { TRAFFIC, Traffic } from './traffic.ts';
 
 export class DemoActions {
   readonly #cluster: ClusterProcesses;

@@ -6,9 +6,9 @@ import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
-import { requestText } from '../connection/http-text.js';
-import type { ClusterProcesses, NodeId } from '../local-cluster/cluster-processes.js';
-import type { Traffic } from './traffic.js';
+import { requestText } from '../connection/http-text.ts';
+import type { ClusterProcesses, NodeId } from '../local-cluster/cluster-processes.ts';
+import type { Traffic } from './traffic.ts';
 
 /** Node settings that make the scrub find a corrupt block within seconds. By default, scrubs are an hour apart. */
 export const EAGER_SCRUB = {

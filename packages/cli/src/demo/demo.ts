@@ -4,16 +4,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { makeDataDir } from '@mendlog/node/config';
-import { unlessAborted, untilStopped } from '../common/signals.js';
-import type { ClusterProcesses } from '../local-cluster/cluster-processes.js';
-import { type LocalClusterOptions, localCluster } from '../local-cluster/local-cluster-settings.js';
-import { createPatientClient } from '../local-cluster/write-tracker.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { DemoActions } from './actions.js';
-import { EAGER_SCRUB } from './corrupt-block.js';
-import { findInputs, readInputs } from './input.js';
-import { runScenario } from './scenario.js';
-import { showPatterns } from './show-patterns.js';
+import { unlessAborted, untilStopped } from '../common/signals.ts';
+import type { ClusterProcesses } from '../local-cluster/cluster-processes.ts';
+import { type LocalClusterOptions, localCluster } from '../local-cluster/local-cluster-settings.ts';
+import { createPatientClient } from '../local-cluster/write-tracker.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { DemoActions } from './actions.ts';
+import { EAGER_SCRUB } from './corrupt-block.ts';
+import { findInputs, readInputs } from './input.ts';
+import { runScenario } from './scenario.ts';
+import { showPatterns } from './show-patterns.ts';
 
 export interface DemoOptions extends LocalClusterOptions {
   readonly input?: readonly string[];

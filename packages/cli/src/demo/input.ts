@@ -7,9 +7,9 @@ import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
-import { expandPath } from '../common/expand-path.js';
-import { whyUnreadable } from '../common/file-errors.js';
-import type { Lines } from '../local-cluster/write-tracker.js';
+import { expandPath } from '../common/expand-path.ts';
+import { whyUnreadable } from '../common/file-errors.ts';
+import type { Lines } from '../local-cluster/write-tracker.ts';
 
 /** An input file and its lines. Its partition is named after the file, sanitised and made unique among the inputs. */
 export interface InputFile extends Lines {

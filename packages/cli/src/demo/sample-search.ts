@@ -1,6 +1,6 @@
 /** The demo's search, which must give the same answer before and after a node is killed. */
 import type { Client } from '@mendlog/client';
-import type { InputFile } from './input.js';
+import type { InputFile } from './input.ts';
 
 export interface SearchAnswer {
   readonly total: number;

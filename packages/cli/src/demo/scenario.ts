@@ -1,13 +1,13 @@
 /** The demo scenario: write, search, kill a node, search again, keep writing, drop hints, restart, replay, repair and verify. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Client, MendlogError } from '@mendlog/client';
-import type { ClusterProcesses } from '../local-cluster/cluster-processes.js';
-import { GatewayApi } from '../local-cluster/gateway-api.js';
-import { WriteTracker } from '../local-cluster/write-tracker.js';
-import { counted } from '../terminal/format-numbers.js';
-import type { MessagePrinter } from '../terminal/message-printer.js';
-import type { InputFile } from './input.js';
-import { sampleQuery, searchAnswer } from './sample-search.js';
+import type { ClusterProcesses } from '../local-cluster/cluster-processes.ts';
+import { GatewayApi } from '../local-cluster/gateway-api.ts';
+import { WriteTracker } from '../local-cluster/write-tracker.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import type { MessagePrinter } from '../terminal/message-printer.ts';
+import type { InputFile } from './input.ts';
+import { sampleQuery, searchAnswer } from './sample-search.ts';
 
 export interface StoryResult {
   readonly written: number;

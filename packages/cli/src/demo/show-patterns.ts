@@ -1,8 +1,8 @@
 /** The demo's last step: what went wrong most often in the logs that it stored. */
 
 import type { Client } from '@mendlog/client';
-import type { MessagePrinter } from '../terminal/message-printer.js';
-import { safeText } from '../terminal/terminal-text.js';
+import type { MessagePrinter } from '../terminal/message-printer.ts';
+import { safeText } from '../terminal/terminal-text.ts';
 
 const PROBLEMS = '_level:>=warn | patterns 8 by (_level, _partition)';
 const ANY = '* | patterns 8 by (_partition)';

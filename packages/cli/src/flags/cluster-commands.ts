@@ -1,16 +1,16 @@
 /** Lists the commands that operate on a running cluster, in the order of the help. program.ts defines the others. */
 
 import type { Command } from 'commander';
-import { addConsumerCommands } from './consumer-flags.js';
-import { addEraseCommands } from './erase-flags.js';
-import { addInspectCommand } from './inspect-flags.js';
-import { addMembershipCommands } from './membership-flags.js';
-import { addPartitionCommands } from './partition-flags.js';
-import { addReadCommands, addWriteCommands } from './record-flags.js';
-import { addRetentionCommands } from './retention-flags.js';
-import { addSearchCommands } from './search-flags.js';
-import { addStatusAndRepairCommands } from './status-and-repair-flags.js';
-import { addTokenCommands } from './token-flags.js';
+import { addConsumerCommands } from './consumer-flags.ts';
+import { addEraseCommands } from './erase-flags.ts';
+import { addInspectCommand } from './inspect-flags.ts';
+import { addMembershipCommands } from './membership-flags.ts';
+import { addPartitionCommands } from './partition-flags.ts';
+import { addReadCommands, addWriteCommands } from './record-flags.ts';
+import { addRetentionCommands } from './retention-flags.ts';
+import { addSearchCommands } from './search-flags.ts';
+import { addStatusAndRepairCommands } from './status-and-repair-flags.ts';
+import { addTokenCommands } from './token-flags.ts';
 
 export function addClusterCommands(program: Command): void {
   program.commandsGroup('Read and write a running cluster:');

@@ -1,12 +1,12 @@
 /** Defines `mendlog consumers`. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { pastTimeMs } from './value-parsers.js';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { pastTimeMs } from './value-parsers.ts';
 
 export function addConsumerCommands(program: Command): void {
   const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
-  const commands = async () => await import('../operating/consumers.js');
+  const commands = async () => await import('../operating/consumers.ts');
 
   clusterCommand(consumers, 'list', { isDefault: true })
     .argument('[partition]', 'name of a partition (default: all partitions)')

@@ -1,7 +1,7 @@
 /** The flags of `erase` and `wipe`. */
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { durationMs } from './value-parsers.js';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { durationMs } from './value-parsers.ts';
 
 export function addEraseCommands(program: Command): void {
   const wait = (): Option =>
@@ -48,7 +48,7 @@ export function addEraseCommands(program: Command): void {
     )
     .action((names, filter, options) =>
       exec(async (signal) =>
-        (await import('../operating/erase.js')).runErase({ names, filter }, options, signal),
+        (await import('../operating/erase.ts')).runErase({ names, filter }, options, signal),
       ),
     );
 
@@ -59,6 +59,6 @@ export function addEraseCommands(program: Command): void {
     .addOption(wait())
     .addHelpText('after', examples('mendlog wipe', 'mendlog wipe --wait 10m'))
     .action((options) =>
-      exec(async (signal) => (await import('../operating/wipe.js')).runWipe(options, signal)),
+      exec(async (signal) => (await import('../operating/wipe.ts')).runWipe(options, signal)),
     );
 }

@@ -1,8 +1,8 @@
 /** Defines `mendlog inspect`. */
 import type { Command } from 'commander';
-import { withLogFormat } from './log-format-flags.js';
-import { clusterCommand, examples, exec, multiline } from './shared-flags.js';
-import { integerFrom } from './value-parsers.js';
+import { withLogFormat } from './log-format-flags.ts';
+import { clusterCommand, examples, exec, multiline } from './shared-flags.ts';
+import { integerFrom } from './value-parsers.ts';
 
 export function addInspectCommand(program: Command): void {
   withLogFormat(clusterCommand(program, 'inspect'))
@@ -22,6 +22,6 @@ export function addInspectCommand(program: Command): void {
       examples('mendlog inspect app.log', "mendlog inspect logs --time-layout '%d/%m/%Y %H:%M:%S'"),
     )
     .action((source, options) =>
-      exec(async (signal) => (await import('../inspect/inspect.js')).runInspect(source, options, signal)),
+      exec(async (signal) => (await import('../inspect/inspect.ts')).runInspect(source, options, signal)),
     );
 }

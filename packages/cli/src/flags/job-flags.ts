@@ -2,12 +2,12 @@
 
 import { JOB_STATUSES } from '@mendlog/core/repair';
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { integerFrom } from './value-parsers.js';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { integerFrom } from './value-parsers.ts';
 
 export function addJobCommands(program: Command): void {
   const jobs = program.command('jobs').description('list, pause, resume and cancel repair jobs');
-  const commands = async () => await import('../operating/jobs.js');
+  const commands = async () => await import('../operating/jobs.ts');
 
   clusterCommand(jobs, 'list', { isDefault: true })
     .description('list repair jobs with their progress, newest first (default)')

@@ -1,9 +1,9 @@
 /** Defines `mendlog cluster` and its subcommands. */
 import type { Command } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { byteCount, integerFrom } from './value-parsers.js';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { byteCount, integerFrom } from './value-parsers.ts';
 
-const commands = async () => await import('../operating/membership.js');
+const commands = async () => await import('../operating/membership.ts');
 
 export function addMembershipCommands(program: Command): void {
   const cluster = program.command('cluster').description('list, add and remove nodes');

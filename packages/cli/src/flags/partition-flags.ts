@@ -2,13 +2,13 @@
 
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { type Command, Option } from 'commander';
-import { withLogFormat } from './log-format-flags.js';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { byteCount, durationMs, integerFrom } from './value-parsers.js';
+import { withLogFormat } from './log-format-flags.ts';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { byteCount, durationMs, integerFrom } from './value-parsers.ts';
 
 export function addPartitionCommands(program: Command): void {
   const partitions = program.command('partitions').description('list and manage partitions');
-  const commands = async () => await import('../operating/partitions.js');
+  const commands = async () => await import('../operating/partitions.ts');
 
   clusterCommand(partitions, 'list', { isDefault: true })
     .description('list all partitions (default)')

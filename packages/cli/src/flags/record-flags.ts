@@ -2,7 +2,7 @@
 
 import { LIMITS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
-import { VALUE_FORMATS } from '../records/value-format.js';
+import { VALUE_FORMATS } from '../records/value-format.ts';
 import {
   clusterCommand,
   examples,
@@ -12,8 +12,8 @@ import {
   outputFormat,
   readLevel,
   writeLevel,
-} from './shared-flags.js';
-import { integerFrom, pastTimeMs } from './value-parsers.js';
+} from './shared-flags.ts';
+import { integerFrom, pastTimeMs } from './value-parsers.ts';
 
 const CONDITION_NOTE = '(serial partitions only; exits with 5 if false)';
 
@@ -46,7 +46,7 @@ export function addWriteCommands(program: Command): void {
       ),
     )
     .action((name, values, options) =>
-      exec(async (signal) => (await import('../records/append.js')).runAppend(name, values, options, signal)),
+      exec(async (signal) => (await import('../records/append.ts')).runAppend(name, values, options, signal)),
     );
 
   clusterCommand(program, 'put')
@@ -64,7 +64,7 @@ export function addWriteCommands(program: Command): void {
     )
     .action((name, key, value, options) =>
       exec(async (signal) =>
-        (await import('../records/put-delete.js')).runPut([name, key, value], options, signal),
+        (await import('../records/put-delete.ts')).runPut([name, key, value], options, signal),
       ),
     );
 
@@ -78,7 +78,7 @@ export function addWriteCommands(program: Command): void {
     .addHelpText('after', examples('mendlog delete settings size'))
     .action((name, key, options) =>
       exec(async (signal) =>
-        (await import('../records/put-delete.js')).runDelete(name, key, options, signal),
+        (await import('../records/put-delete.ts')).runDelete(name, key, options, signal),
       ),
     );
 }
@@ -93,7 +93,7 @@ export function addReadCommands(program: Command): void {
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog get settings colour --raw'))
     .action((name, key, options) =>
-      exec(async (signal) => (await import('../records/read-get.js')).runGet(name, key, options, signal)),
+      exec(async (signal) => (await import('../records/read-get.ts')).runGet(name, key, options, signal)),
     );
 
   clusterCommand(program, 'keys')
@@ -107,7 +107,7 @@ export function addReadCommands(program: Command): void {
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog keys settings --prefix col'))
     .action((name, options) =>
-      exec(async (signal) => (await import('../records/keys.js')).runKeys(name, options, signal)),
+      exec(async (signal) => (await import('../records/keys.ts')).runKeys(name, options, signal)),
     );
 
   clusterCommand(program, 'read')
@@ -119,7 +119,7 @@ export function addReadCommands(program: Command): void {
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog read logs 1'))
     .action((name, id, options) =>
-      exec(async (signal) => (await import('../records/read-get.js')).runRead(name, id, options, signal)),
+      exec(async (signal) => (await import('../records/read-get.ts')).runRead(name, id, options, signal)),
     );
 
   clusterCommand(program, 'scan')
@@ -143,7 +143,7 @@ export function addReadCommands(program: Command): void {
       examples('mendlog scan logs --from-time 15m', 'mendlog scan logs --json --limit 100 | head -n 1'),
     )
     .action((name, options) =>
-      exec(async (signal) => (await import('../records/scan.js')).runScan(name, options, signal)),
+      exec(async (signal) => (await import('../records/scan.ts')).runScan(name, options, signal)),
     );
 
   clusterCommand(program, 'tail')
@@ -155,7 +155,7 @@ export function addReadCommands(program: Command): void {
     .addOption(outputFormat())
     .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs'))
     .action((name, options) =>
-      exec(async (signal) => (await import('../records/tail.js')).runTail(name, options, signal)),
+      exec(async (signal) => (await import('../records/tail.ts')).runTail(name, options, signal)),
     );
 
   clusterCommand(program, 'head')
@@ -163,7 +163,7 @@ export function addReadCommands(program: Command): void {
     .description('print the highest counter of a serial partition, for append --if-head')
     .addHelpText('after', examples('mendlog head ledger@serial'))
     .action((name, options) =>
-      exec(async (signal) => (await import('../records/head.js')).runHead(name, options, signal)),
+      exec(async (signal) => (await import('../records/head.ts')).runHead(name, options, signal)),
     );
 }
 

@@ -1,12 +1,12 @@
 /** Defines `mendlog retention`. */
 
 import type { Command } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { byteCount, durationMs } from './value-parsers.js';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { byteCount, durationMs } from './value-parsers.ts';
 
 export function addRetentionCommands(program: Command): void {
   const retention = program.command('retention').description('limit the age and size of partitions by name');
-  const commands = async () => await import('../operating/retention.js');
+  const commands = async () => await import('../operating/retention.ts');
   const changing = (name: string): Command =>
     clusterCommand(retention, name)
       .argument('<pattern>', "a partition name, or a prefix in quotes, such as 'app*'")

@@ -1,8 +1,8 @@
 /** Defines `mendlog query` and `mendlog alert`. */
 
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, readLevel } from './shared-flags.js';
-import { durationMs, integerFrom, pastTimeMs } from './value-parsers.js';
+import { clusterCommand, examples, exec, readLevel } from './shared-flags.ts';
+import { durationMs, integerFrom, pastTimeMs } from './value-parsers.ts';
 
 export function addSearchCommands(program: Command): void {
   addQuery(program);
@@ -64,7 +64,7 @@ function addQuery(program: Command): void {
       ),
     )
     .action((names, query, options) =>
-      exec(async (signal) => (await import('../search/query.js')).runQuery(names, query, options, signal)),
+      exec(async (signal) => (await import('../search/query.ts')).runQuery(names, query, options, signal)),
     );
 }
 
@@ -97,6 +97,6 @@ function addAlert(program: Command): void {
     .addOption(readLevel())
     .addHelpText('after', examples("mendlog alert logs '_level:>=error' --over 5m --above 10 --once"))
     .action((names, query, options) =>
-      exec(async (signal) => (await import('../alert/alert.js')).runAlert(names, query, options, signal)),
+      exec(async (signal) => (await import('../alert/alert.ts')).runAlert(names, query, options, signal)),
     );
 }

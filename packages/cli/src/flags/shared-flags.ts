@@ -1,10 +1,10 @@
 /** Options and helpers shared by the commands that operate on a running cluster. */
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
 import { type Command, Help, Option } from 'commander';
-import { exitStatusOf } from '../common/exit-status.js';
-import { type CommandRun, run } from '../common/run-command.js';
-import { namingTokenSource } from '../connection/token-variable.js';
-import { addedField, listed, regularExpression } from './value-parsers.js';
+import { exitStatusOf } from '../common/exit-status.ts';
+import { type CommandRun, run } from '../common/run-command.ts';
+import { namingTokenSource } from '../connection/token-variable.ts';
+import { addedField, listed, regularExpression } from './value-parsers.ts';
 
 export const SECRET_FILE = [
   '--secret-file <file>',

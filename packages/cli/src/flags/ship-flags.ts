@@ -1,7 +1,7 @@
 /** Defines `mendlog ship`. */
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, field, multiline, writeLevel } from './shared-flags.js';
-import { listed } from './value-parsers.js';
+import { clusterCommand, examples, exec, field, multiline, writeLevel } from './shared-flags.ts';
+import { listed } from './value-parsers.ts';
 
 export function addShipCommand(program: Command): void {
   clusterCommand(program, 'ship')
@@ -31,7 +31,7 @@ export function addShipCommand(program: Command): void {
     .addHelpText('after', examples("mendlog ship app '*.log' --state ship-state --once"))
     .action((partition, patterns, options) =>
       exec(async (signal) =>
-        (await import('../ship/ship.js')).runShip({ ...options, partition, patterns }, signal),
+        (await import('../ship/ship.ts')).runShip({ ...options, partition, patterns }, signal),
       ),
     );
 }

@@ -1,9 +1,9 @@
 /** Defines `mendlog status`, `jobs`, `verify`, `losses`, `repair`, `healing`, `history` and `hints`. */
 
 import { type Command, Option } from 'commander';
-import { addJobCommands } from './job-flags.js';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { byteCount, integerFrom, pastTimeMs } from './value-parsers.js';
+import { addJobCommands } from './job-flags.ts';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { byteCount, integerFrom, pastTimeMs } from './value-parsers.ts';
 
 export function addStatusAndRepairCommands(program: Command): void {
   clusterCommand(program, 'status')
@@ -11,7 +11,7 @@ export function addStatusAndRepairCommands(program: Command): void {
     .option('--disk', 'show only the free space of each node and the size of each partition')
     .addHelpText('after', examples('mendlog status', 'mendlog status --cluster http://127.0.0.1:8080 --json'))
     .action((options) =>
-      exec(async (signal) => (await import('../operating/status.js')).runStatus(options, signal)),
+      exec(async (signal) => (await import('../operating/status.ts')).runStatus(options, signal)),
     );
 
   addJobCommands(program);
@@ -44,7 +44,7 @@ export function addStatusAndRepairCommands(program: Command): void {
       ),
     )
     .action((name, options) =>
-      exec(async (signal) => (await import('../operating/verify.js')).runVerify(name, options, signal)),
+      exec(async (signal) => (await import('../operating/verify.ts')).runVerify(name, options, signal)),
     );
 
   const losses = program.command('losses').description('list and acknowledge losses of data');
@@ -53,14 +53,14 @@ export function addStatusAndRepairCommands(program: Command): void {
     .option('--all', 'include the losses that were acknowledged, and the damage that was repaired')
     .addHelpText('after', examples('mendlog losses', 'mendlog losses --all --json'))
     .action((options) =>
-      exec(async (signal) => (await import('../operating/losses.js')).runLosses(options, signal)),
+      exec(async (signal) => (await import('../operating/losses.ts')).runLosses(options, signal)),
     );
   clusterCommand(losses, 'acknowledge')
     .argument('<id>', 'ID of the loss')
     .description('accept a loss, so that status and verify stop reporting it; this changes no data')
     .addHelpText('after', examples('mendlog losses acknowledge 5c1e09a7'))
     .action((id, options) =>
-      exec(async (signal) => (await import('../operating/losses.js')).runAcknowledge(id, options, signal)),
+      exec(async (signal) => (await import('../operating/losses.ts')).runAcknowledge(id, options, signal)),
     );
 
   clusterCommand(program, 'repair')
@@ -68,7 +68,7 @@ export function addStatusAndRepairCommands(program: Command): void {
     .description('compare the replicas of one or all partitions and copy missing records')
     .addHelpText('after', examples('mendlog repair', 'mendlog repair logs'))
     .action((name, options) =>
-      exec(async (signal) => (await import('../operating/repair.js')).runRepair(name, options, signal)),
+      exec(async (signal) => (await import('../operating/repair.ts')).runRepair(name, options, signal)),
     );
 
   clusterCommand(program, 'healing')
@@ -84,7 +84,7 @@ export function addStatusAndRepairCommands(program: Command): void {
       examples('mendlog healing', 'mendlog healing --rate 20M', 'mendlog healing --reset'),
     )
     .action((options) =>
-      exec(async (signal) => (await import('../operating/healing.js')).runHealing(options, signal)),
+      exec(async (signal) => (await import('../operating/healing.ts')).runHealing(options, signal)),
     );
 
   clusterCommand(program, 'history')
@@ -95,13 +95,13 @@ export function addStatusAndRepairCommands(program: Command): void {
     .option('--entries', 'list what each node recorded during these incidents')
     .addHelpText('after', examples('mendlog history --since 12h', 'mendlog history logs --entries'))
     .action((name, options) =>
-      exec(async (signal) => (await import('../operating/history.js')).runHistory(name, options, signal)),
+      exec(async (signal) => (await import('../operating/history.ts')).runHistory(name, options, signal)),
     );
 
   clusterCommand(program, 'hints')
     .description('count pending hints (writes queued for unreachable nodes)')
     .addHelpText('after', examples('mendlog hints'))
     .action((options) =>
-      exec(async (signal) => (await import('../operating/hints.js')).runHints(options, signal)),
+      exec(async (signal) => (await import('../operating/hints.ts')).runHints(options, signal)),
     );
 }

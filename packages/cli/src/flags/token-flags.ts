@@ -1,12 +1,12 @@
 /** Defines `mendlog token`. */
 
 import type { Command } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.js';
-import { durationMs, listed } from './value-parsers.js';
+import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { durationMs, listed } from './value-parsers.ts';
 
 export function addTokenCommands(program: Command): void {
   const tokens = program.command('token').description('create, list and revoke tokens');
-  const commands = async () => await import('../operating/tokens.js');
+  const commands = async () => await import('../operating/tokens.ts');
   const allow = (what: string) => `allow ${what} (partition name or pattern, such as orders*; repeatable)`;
 
   clusterCommand(tokens, 'create')

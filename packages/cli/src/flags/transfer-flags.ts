@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import { run } from '../common/run-command.js';
-import { CONFIG, defaultCommand, exec, SECRET_FILE, withCluster } from './shared-flags.js';
-import { durationMs, integerFrom, listed } from './value-parsers.js';
+import { run } from '../common/run-command.ts';
+import { CONFIG, defaultCommand, exec, SECRET_FILE, withCluster } from './shared-flags.ts';
+import { durationMs, integerFrom, listed } from './value-parsers.ts';
 
 const BACKUP = [
   '--backup <id>',
@@ -32,7 +32,7 @@ function clusterFromEnvironment(directory: 'data' | 'to'): (command: Command) =>
 }
 
 export function addTransferCommands(program: Command): void {
-  const online = async () => await import('../transfer/cluster-backup.js');
+  const online = async () => await import('../transfer/cluster-backup.ts');
 
   program
     .command('backup')
@@ -55,7 +55,7 @@ export function addTransferCommands(program: Command): void {
       if (options.cluster !== undefined)
         return exec(async (signal) => (await online()).runClusterBackup(options, signal));
       if (isS3(options.to)) command.error('a backup to S3 needs --cluster');
-      return run(async (signal) => await (await import('../transfer/backup.js')).runBackup(options, signal));
+      return run(async (signal) => await (await import('../transfer/backup.ts')).runBackup(options, signal));
     });
 
   const backups = program.command('backups').description('list and prune the backups of a cluster');
@@ -64,7 +64,7 @@ export function addTransferCommands(program: Command): void {
     .requiredOption(...FROM)
     .option('--json', 'print one JSON object per line')
     .action((options) =>
-      exec(async (signal) => (await import('../transfer/backups.js')).runListBackups(options, signal)),
+      exec(async (signal) => (await import('../transfer/backups.ts')).runListBackups(options, signal)),
     );
   backups
     .command('prune')
@@ -74,7 +74,7 @@ export function addTransferCommands(program: Command): void {
     .option('--dry-run', 'show what would be deleted, and delete nothing')
     .option('-y, --yes', 'do not ask for confirmation')
     .action((options) =>
-      run(async (signal) => (await import('../transfer/backups.js')).runPruneBackups(options, signal)),
+      run(async (signal) => (await import('../transfer/backups.ts')).runPruneBackups(options, signal)),
     );
 
   program
@@ -88,7 +88,7 @@ export function addTransferCommands(program: Command): void {
       run(async (signal) =>
         isClusterBackup(dir) || options.backup !== undefined
           ? await (await online()).runVerifyClusterBackup(dir, options, signal)
-          : await (await import('../transfer/verify-backup.js')).runVerifyBackup(dir, options, signal),
+          : await (await import('../transfer/verify-backup.ts')).runVerifyBackup(dir, options, signal),
       ),
     );
 
@@ -139,7 +139,7 @@ export function addTransferCommands(program: Command): void {
         command.error('a backup of a cluster is restored with --cluster <url>');
       if (options.to === undefined) command.error("required option '--to <dir>' not specified");
       return run(
-        async (signal) => await (await import('../transfer/restore.js')).runRestore(dir, options, signal),
+        async (signal) => await (await import('../transfer/restore.ts')).runRestore(dir, options, signal),
       );
     });
 
@@ -163,7 +163,7 @@ export function addTransferCommands(program: Command): void {
       if (isS3(options.to ?? ''))
         command.error('an export is written to a file or stdout: for S3, use mirror or backup');
       return (options.cluster ? exec : run)(
-        async (signal) => await (await import('../transfer/export.js')).runExport(options, signal),
+        async (signal) => await (await import('../transfer/export.ts')).runExport(options, signal),
       );
     });
 
@@ -200,7 +200,7 @@ export function addTransferCommands(program: Command): void {
       if (options.cluster !== undefined && MIRRORED_FILE.test(file ?? ''))
         command.error('this is one file of a mirror: name its folder instead');
       return (options.cluster ? exec : run)(
-        async (signal) => await (await import('../transfer/import.js')).runImport(file, options, signal),
+        async (signal) => await (await import('../transfer/import.ts')).runImport(file, options, signal),
       );
     });
 
@@ -225,7 +225,7 @@ export function addTransferCommands(program: Command): void {
       ]),
     )
     .action((names, options) =>
-      exec(async (signal) => (await import('../transfer/mirror.js')).runMirror(names, options, signal)),
+      exec(async (signal) => (await import('../transfer/mirror.ts')).runMirror(names, options, signal)),
     );
 }
 

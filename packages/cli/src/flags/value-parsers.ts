@@ -1,7 +1,7 @@
 /** Argument parsers for commander. Each reports an invalid value in one sentence. */
 import { messageOf, UNITS_MS } from '@mendlog/core';
 import { InvalidArgumentError } from 'commander';
-import type { AddedFields } from '../records/field-envelope.js';
+import type { AddedFields } from '../records/field-envelope.ts';
 
 export function numberFrom(least: number, most: number): (text: string) => number {
   return (text) => {

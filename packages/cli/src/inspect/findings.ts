@@ -10,7 +10,7 @@ import {
   reportingFormat,
   timeZoneNamed,
 } from '@mendlog/query';
-import type { SampledRecord } from './samples.js';
+import type { SampledRecord } from './samples.ts';
 
 const FIELDS_MAX = 200;
 const EXAMPLES_MAX = 10;

@@ -4,16 +4,16 @@ import { MendlogError, PARTITION_NAME_PATTERN, toMendlogError } from '@mendlog/c
 import type { LogFormat } from '@mendlog/core/cluster';
 import { type ReadingOptions, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { formatFlags, formatOf } from '../common/log-format.js';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import type { Multiline } from '../records/line-joiner.js';
-import { isStackFrame, MULTILINE_HINT } from '../records/stack-traces.js';
-import { counted } from '../terminal/format-numbers.js';
-import { Table } from '../terminal/table.js';
-import { safeJson } from '../terminal/terminal-text.js';
-import { type Findings, findingsOf } from './findings.js';
-import { type Sample, sampleFile, samplePartition } from './samples.js';
+import { formatFlags, formatOf } from '../common/log-format.ts';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import type { Multiline } from '../records/line-joiner.ts';
+import { isStackFrame, MULTILINE_HINT } from '../records/stack-traces.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { Table } from '../terminal/table.ts';
+import { safeJson } from '../terminal/terminal-text.ts';
+import { type Findings, findingsOf } from './findings.ts';
+import { type Sample, sampleFile, samplePartition } from './samples.ts';
 
 export interface InspectOptions extends ClusterOptions, LogFormat {
   readonly limit: number;

@@ -5,8 +5,8 @@ import { bytesCodec, type Client } from '@mendlog/client';
 import { LIMITS, MendlogError, messageOf } from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
 import { isBlank } from '@mendlog/node/split-input';
-import { inputLines } from '../records/input-lines.js';
-import { LineJoiner, type Multiline } from '../records/line-joiner.js';
+import { inputLines } from '../records/input-lines.ts';
+import { LineJoiner, type Multiline } from '../records/line-joiner.ts';
 
 const SAMPLE_BYTES_MAX = 16 * 1024 * 1024;
 

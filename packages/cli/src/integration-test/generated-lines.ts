@@ -1,5 +1,5 @@
 /** Generates test lines of zero to a few thousand bytes, including invalid UTF-8. */
-import type { Lines } from '../local-cluster/write-tracker.js';
+import type { Lines } from '../local-cluster/write-tracker.ts';
 
 export function generateLines(partitions: readonly string[], linesEach: number): Lines[] {
   return partitions.map((partition) => ({

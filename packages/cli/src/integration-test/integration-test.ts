@@ -2,13 +2,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { unlessAborted } from '../common/signals.js';
-import { ClusterProcesses, findFreeBasePort } from '../local-cluster/cluster-processes.js';
-import { GatewayApi } from '../local-cluster/gateway-api.js';
-import { createPatientClient } from '../local-cluster/write-tracker.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { playScenario } from './scenario.js';
-import { StepFailed, Steps } from './steps.js';
+import { unlessAborted } from '../common/signals.ts';
+import { ClusterProcesses, findFreeBasePort } from '../local-cluster/cluster-processes.ts';
+import { GatewayApi } from '../local-cluster/gateway-api.ts';
+import { createPatientClient } from '../local-cluster/write-tracker.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { playScenario } from './scenario.ts';
+import { StepFailed, Steps } from './steps.ts';
 
 /** Runs the integration test, and returns exit status 0 if every step passes. */
 export async function runIntegrationTest(signal: AbortSignal): Promise<number> {

@@ -9,7 +9,7 @@ import {
   VERSION_LOWEST,
   versionAfter,
 } from '@mendlog/core';
-import { openStoppedNode } from '../offline/stopped-node.js';
+import { openStoppedNode } from '../offline/stopped-node.ts';
 
 /** A digest of each record's value, keyed by `partition/version`. */
 export type ReplicaRecords = ReadonlyMap<string, string>;

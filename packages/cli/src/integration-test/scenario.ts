@@ -5,12 +5,12 @@
  */
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
-import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.js';
-import type { GatewayApi } from '../local-cluster/gateway-api.js';
-import { WriteTracker } from '../local-cluster/write-tracker.js';
-import { generateLines } from './generated-lines.js';
-import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.js';
-import { must, type Steps } from './steps.js';
+import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.ts';
+import type { GatewayApi } from '../local-cluster/gateway-api.ts';
+import { WriteTracker } from '../local-cluster/write-tracker.ts';
+import { generateLines } from './generated-lines.ts';
+import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.ts';
+import { must, type Steps } from './steps.ts';
 
 export interface Stage {
   readonly cluster: ClusterProcesses;

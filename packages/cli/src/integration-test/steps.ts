@@ -1,6 +1,6 @@
 /** Runs test steps, printing ok or FAIL and a measurement for each. The first failure ends the test. */
 import { toMendlogError } from '@mendlog/core';
-import type { MessagePrinter } from '../terminal/message-printer.js';
+import type { MessagePrinter } from '../terminal/message-printer.ts';
 
 export class StepFailed extends Error {}
 

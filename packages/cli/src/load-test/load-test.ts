@@ -3,10 +3,10 @@
 import { codeOf, MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import type { LatencyHistogram, LatencySummary } from '@mendlog/node/latency-histogram';
-import { readConfig } from '../common/config.js';
-import { connectTo, localUrls } from '../connection/connect-cluster.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { Load, type LoadOptions } from './load.js';
+import { readConfig } from '../common/config.ts';
+import { connectTo, localUrls } from '../connection/connect-cluster.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { Load, type LoadOptions } from './load.ts';
 
 export interface LoadTestOptions extends LoadOptions {
   readonly seconds: number;

@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { Supervisor } from '@mendlog/node';
 import { freePort, unusablePort } from '@mendlog/node/free-ports';
-import { MAIN } from '../main-file.js';
-import { controlNodes } from './node-control.js';
+import { MAIN } from '../main-file.ts';
+import { controlNodes } from './node-control.ts';
 
 const HOST = '127.0.0.1';
 const START_TIMEOUT_MS = 20_000;

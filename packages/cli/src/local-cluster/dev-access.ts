@@ -4,12 +4,12 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFil
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { isForeignFile, MendlogError } from '@mendlog/core';
-import { writePrivateFile } from '../common/private-file.js';
-import { readSecret } from '../common/secret.js';
-import { restCall, useCredentials } from '../connection/rest-call.js';
-import { ensureSavedToken } from '../connection/saved-token.js';
-import { retryDuringStartup } from '../connection/startup-retry.js';
-import type { ClusterProcesses } from './cluster-processes.js';
+import { writePrivateFile } from '../common/private-file.ts';
+import { readSecret } from '../common/secret.ts';
+import { restCall, useCredentials } from '../connection/rest-call.ts';
+import { ensureSavedToken } from '../connection/saved-token.ts';
+import { retryDuringStartup } from '../connection/startup-retry.ts';
+import type { ClusterProcesses } from './cluster-processes.ts';
 
 const SECRET_BYTES = 32;
 const ALL = ['*'];

@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { makeDataDir } from '@mendlog/node/config';
-import { readSecret } from '../common/secret.js';
-import { unlessAborted, untilStopped } from '../common/signals.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
-import { type AccessFlags, devSecretFile, devToken, keepOutOfGit, settleAccess } from './dev-access.js';
-import { type LocalClusterOptions, localCluster } from './local-cluster-settings.js';
+import { readSecret } from '../common/secret.ts';
+import { unlessAborted, untilStopped } from '../common/signals.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { type ClusterProcesses, NODE_IDS } from './cluster-processes.ts';
+import { type AccessFlags, devSecretFile, devToken, keepOutOfGit, settleAccess } from './dev-access.ts';
+import { type LocalClusterOptions, localCluster } from './local-cluster-settings.ts';
 
 const DATA_DEFAULT = 'mendlog-data';
 

@@ -1,7 +1,7 @@
 /** REST calls to the gateway for the demo and the integration test, with helpers that poll for a state. */
 import { MendlogError } from '@mendlog/core';
 import type { Health, HintStats, Jobs, Partitions, Preview, Summary } from '@mendlog/node';
-import { restCall } from '../connection/rest-call.js';
+import { restCall } from '../connection/rest-call.ts';
 
 type Job = Jobs['jobs'][number];
 

@@ -1,9 +1,9 @@
 /** Loads and validates the settings of commands that start a local cluster. */
 import type { Config } from '@mendlog/node/config';
-import { readConfig } from '../common/config.js';
-import { readSecrets } from '../common/secret.js';
-import { unlessAborted } from '../common/signals.js';
-import { type ClusterOptions, ClusterProcesses, checkPortsAreFree } from './cluster-processes.js';
+import { readConfig } from '../common/config.ts';
+import { readSecrets } from '../common/secret.ts';
+import { unlessAborted } from '../common/signals.ts';
+import { type ClusterOptions, ClusterProcesses, checkPortsAreFree } from './cluster-processes.ts';
 
 export interface LocalClusterOptions {
   readonly data?: string;

@@ -3,9 +3,9 @@
 import { damagedBlocks, formatVersion } from '@mendlog/core';
 import { isOpenLoss } from '@mendlog/core/repair';
 import type { IntegrityFinding } from '@mendlog/storage';
-import { bytesInWords, counted } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { type FolderOptions, openStoppedNode, warnOfSetAsideStores } from './stopped-node.js';
+import { bytesInWords, counted } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { type FolderOptions, openStoppedNode, warnOfSetAsideStores } from './stopped-node.ts';
 
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;

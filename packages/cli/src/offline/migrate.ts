@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { damagedPlaces, migrateStore, readMeta } from '@mendlog/storage';
-import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
+import { type FolderOptions, storeOptionsOf } from './stopped-node.ts';
 
 export async function runMigrate(
   options: FolderOptions & { readonly to?: string },

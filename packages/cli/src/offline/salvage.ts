@@ -5,8 +5,8 @@ import { MendlogError } from '@mendlog/core';
 import { damagedPlaces, LmdbStore, type SalvageReport, salvageStore } from '@mendlog/storage';
 import { TargetDirectory } from '@mendlog/storage/backup';
 import { exportPartition } from '@mendlog/transfer/offline';
-import { counted } from '../terminal/format-numbers.js';
-import { type FolderOptions, storeOptionsOf, warn } from './stopped-node.js';
+import { counted } from '../terminal/format-numbers.ts';
+import { type FolderOptions, storeOptionsOf, warn } from './stopped-node.ts';
 
 /** The prefix of the internal partitions for consumer positions and retention rules, which cannot be imported. */
 const RESERVED_PREFIX = '__mendlog.';

@@ -14,9 +14,9 @@ import {
   readMeta,
   secretOfFolder,
 } from '@mendlog/storage';
-import { readConfig } from '../common/config.js';
-import { readSecretsOfData } from '../common/secret.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
+import { readConfig } from '../common/config.ts';
+import { readSecretsOfData } from '../common/secret.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
 
 export interface FolderOptions {
   readonly data?: string;

@@ -1,9 +1,9 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
 import type { Client, Consumer } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import { printRows } from '../terminal/table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import { printRows } from '../terminal/table.ts';
 
 type Named = readonly [partition: string, name: string];
 

@@ -1,8 +1,8 @@
 /** The disk part of `mendlog status`: the free space of each node, and the size of each partition. */
 import type { Disks } from '@mendlog/node';
-import type { ClusterOptions } from '../connection/connect-cluster.js';
-import { restCall } from '../connection/rest-call.js';
-import { type Columns, printRows, sizeCell } from '../terminal/table.js';
+import type { ClusterOptions } from '../connection/connect-cluster.ts';
+import { restCall } from '../connection/rest-call.ts';
+import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
 
 const NODE_COLUMNS: Columns<Disks['nodes'][number]> = {
   node: ({ node }) => node,

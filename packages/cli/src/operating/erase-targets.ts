@@ -17,9 +17,9 @@ import {
 import { covers } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
 import { findUnreadable, reapplyReceipts, type UnreadableRecords } from '@mendlog/transfer';
-import { expectPartitions, patternsOf } from '../search/partition-argument.js';
-import { counted } from '../terminal/format-numbers.js';
-import { warn } from '../terminal/standard-error.js';
+import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { warn } from '../terminal/standard-error.ts';
 
 export type Erased = Pick<ErasedMatches, 'erased' | 'keys' | 'isComplete'>;
 

@@ -11,11 +11,11 @@ import type { Client, EraseReceipt } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { MendlogError, textOf, toMendlogError } from '@mendlog/core';
 import { listBackups, saveReceipt } from '@mendlog/transfer';
-import { connectCluster } from '../connection/connect-cluster.js';
-import { expectConfirmation } from '../terminal/confirm-prompt.js';
-import { counted } from '../terminal/format-numbers.js';
-import { Progress } from '../terminal/progress.js';
-import { warn } from '../terminal/standard-error.js';
+import { connectCluster } from '../connection/connect-cluster.ts';
+import { expectConfirmation } from '../terminal/confirm-prompt.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { Progress } from '../terminal/progress.ts';
+import { warn } from '../terminal/standard-error.ts';
 import {
   type Erased,
   type EraseTarget,
@@ -23,8 +23,8 @@ import {
   receiptsIn,
   unreadableIn,
   versionsOf,
-} from './erase-targets.js';
-import { UNREACHED_COPIES, type WipeCommandOptions, wipeWithProgress } from './wipe.js';
+} from './erase-targets.ts';
+import { UNREACHED_COPIES, type WipeCommandOptions, wipeWithProgress } from './wipe.ts';
 
 export interface EraseCommandOptions extends WipeCommandOptions {
   readonly record?: readonly string[];

@@ -1,8 +1,8 @@
 /** Sends a per-node request, such as for hint counts, to all nodes: through a gateway, or to each directly. */
 import { MendlogError, unlessUnreachable } from '@mendlog/core';
-import type { RunningCluster } from '../connection/connect-cluster.js';
-import { type RestCall, restCall } from '../connection/rest-call.js';
-import { shownUrl } from '../terminal/format-numbers.js';
+import type { RunningCluster } from '../connection/connect-cluster.ts';
+import { type RestCall, restCall } from '../connection/rest-call.ts';
+import { shownUrl } from '../terminal/format-numbers.ts';
 
 interface Gathered {
   readonly unreachable?: readonly string[];

@@ -1,6 +1,6 @@
 /** `mendlog healing`: shows or overrides the rate limit of hint replay and repairs. */
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { printRows } from '../terminal/table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { printRows } from '../terminal/table.ts';
 
 interface HealingOptions extends ClusterOptions {
   readonly rate?: number;

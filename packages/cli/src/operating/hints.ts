@@ -1,8 +1,8 @@
 /** `mendlog hints`: counts the pending hints for each target node. */
 import type { HintStats } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { printRows } from '../terminal/table.js';
-import { onEveryNode, warnUnreachable } from './every-node.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { printRows } from '../terminal/table.ts';
+import { onEveryNode, warnUnreachable } from './every-node.ts';
 
 export async function runHints(options: ClusterOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);

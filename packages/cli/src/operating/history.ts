@@ -1,8 +1,8 @@
 /** `mendlog history`: lists what went wrong in the cluster, and what repaired it. */
 import type { HealingEntry, HealingIncident } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { type Columns, printRows, sizeCell } from '../terminal/table.js';
-import { safeText } from '../terminal/terminal-text.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
+import { safeText } from '../terminal/terminal-text.ts';
 
 interface HistoryOptions extends ClusterOptions {
   readonly since?: number;

@@ -1,11 +1,11 @@
 /** `mendlog jobs`: lists, pauses, resumes and cancels repair jobs. */
 import type { JobStatus } from '@mendlog/core/repair';
 import type { Jobs } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { percentOf, timeInWords } from '../terminal/format-numbers.js';
-import { printRows } from '../terminal/table.js';
-import { warnUnreachable } from './every-node.js';
-import { warnIfPaused } from './paused-repair.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { percentOf, timeInWords } from '../terminal/format-numbers.ts';
+import { printRows } from '../terminal/table.ts';
+import { warnUnreachable } from './every-node.ts';
+import { warnIfPaused } from './paused-repair.ts';
 
 export interface JobsCommandOptions extends ClusterOptions {
   readonly status?: JobStatus;

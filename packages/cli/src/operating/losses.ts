@@ -1,9 +1,9 @@
 /** `mendlog losses`: lists and acknowledges losses of data. */
 import type { Loss, Losses } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { counted } from '../terminal/format-numbers.js';
-import { printRows } from '../terminal/table.js';
-import { safeText } from '../terminal/terminal-text.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { printRows } from '../terminal/table.ts';
+import { safeText } from '../terminal/terminal-text.ts';
 
 export async function runLosses(
   options: ClusterOptions & { readonly all?: boolean },

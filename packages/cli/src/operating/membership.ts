@@ -2,15 +2,15 @@
 import type { Client, MembershipOptions } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { MembershipPlan, MembershipStatus } from '@mendlog/node';
-import { readConfig } from '../common/config.js';
-import { readSecret } from '../common/secret.js';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { proofOf } from '../connection/credentials.js';
-import { expectConfirmation } from '../terminal/confirm-prompt.js';
-import { bytesInWords, counted } from '../terminal/format-numbers.js';
-import { Progress } from '../terminal/progress.js';
-import { say } from '../terminal/standard-error.js';
-import { printRows } from '../terminal/table.js';
+import { readConfig } from '../common/config.ts';
+import { readSecret } from '../common/secret.ts';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { proofOf } from '../connection/credentials.ts';
+import { expectConfirmation } from '../terminal/confirm-prompt.ts';
+import { bytesInWords, counted } from '../terminal/format-numbers.ts';
+import { Progress } from '../terminal/progress.ts';
+import { say } from '../terminal/standard-error.ts';
+import { printRows } from '../terminal/table.ts';
 
 export interface ChangeCommandOptions extends ClusterOptions {
   readonly dryRun?: boolean;

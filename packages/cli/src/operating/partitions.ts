@@ -4,14 +4,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { LogFormat, Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { formatFlags, formatOf, formatPatchOf } from '../common/log-format.js';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import { promptForLine } from '../terminal/confirm-prompt.js';
-import { counted } from '../terminal/format-numbers.js';
-import { printRows } from '../terminal/table.js';
-import { warnIfUnknown } from './consumers.js';
-import { isLimitChangeConfirmed, type RuleCommandOptions } from './retention.js';
+import { formatFlags, formatOf, formatPatchOf } from '../common/log-format.ts';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import { promptForLine } from '../terminal/confirm-prompt.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { printRows } from '../terminal/table.ts';
+import { warnIfUnknown } from './consumers.ts';
+import { isLimitChangeConfirmed, type RuleCommandOptions } from './retention.ts';
 
 export interface SettingsCommandOptions extends ClusterOptions, LogFormat {
   readonly replicas?: number;

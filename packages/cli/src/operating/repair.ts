@@ -1,13 +1,13 @@
 /** `mendlog repair`: runs anti-entropy, waits for it, and verifies the result. */
 import { cursorPages, MendlogError } from '@mendlog/core';
 import type { Verification } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import { restCall } from '../connection/rest-call.js';
-import { counted } from '../terminal/format-numbers.js';
-import { onEveryNode } from './every-node.js';
-import type { ShownJob } from './jobs.js';
-import { waitForJobs } from './wait-for-jobs.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import { restCall } from '../connection/rest-call.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { onEveryNode } from './every-node.ts';
+import type { ShownJob } from './jobs.ts';
+import { waitForJobs } from './wait-for-jobs.ts';
 
 type Triggered = { readonly jobIds: readonly string[] };
 

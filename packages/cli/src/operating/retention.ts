@@ -10,12 +10,12 @@ import {
   ruleFor,
 } from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { durationText } from '../flags/value-parsers.js';
-import { expectConfirmation } from '../terminal/confirm-prompt.js';
-import { bytesInWords, counted } from '../terminal/format-numbers.js';
-import { say } from '../terminal/standard-error.js';
-import { type Columns, printRows, sizeCell } from '../terminal/table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { durationText } from '../flags/value-parsers.ts';
+import { expectConfirmation } from '../terminal/confirm-prompt.ts';
+import { bytesInWords, counted } from '../terminal/format-numbers.ts';
+import { say } from '../terminal/standard-error.ts';
+import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
 
 export interface RuleCommandOptions extends ClusterOptions {
   readonly maxAge?: number;

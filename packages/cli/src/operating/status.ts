@@ -2,14 +2,14 @@
 
 import { messageOf } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
-import { TRY_AGAIN } from '../common/exit-status.js';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { counted, shownUrl } from '../terminal/format-numbers.js';
-import { printRows } from '../terminal/table.js';
-import { safeText } from '../terminal/terminal-text.js';
-import { printDisks } from './disk-status.js';
-import { warnOfLosses } from './losses.js';
-import { warnIfPaused } from './paused-repair.js';
+import { TRY_AGAIN } from '../common/exit-status.ts';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { counted, shownUrl } from '../terminal/format-numbers.ts';
+import { printRows } from '../terminal/table.ts';
+import { safeText } from '../terminal/terminal-text.ts';
+import { printDisks } from './disk-status.ts';
+import { warnOfLosses } from './losses.ts';
+import { warnIfPaused } from './paused-repair.ts';
 
 type NodeHealth = Health['nodes'][number];
 

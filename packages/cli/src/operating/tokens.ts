@@ -2,10 +2,10 @@
 import type { RevokedToken, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS, UNNAMED_TOKEN } from '@mendlog/core/cluster';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { ensureSavedToken } from '../connection/saved-token.js';
-import { printRows } from '../terminal/table.js';
-import { safeJson } from '../terminal/terminal-text.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { ensureSavedToken } from '../connection/saved-token.ts';
+import { printRows } from '../terminal/table.ts';
+import { safeJson } from '../terminal/terminal-text.ts';
 
 export interface CreateCommandOptions extends ClusterOptions {
   readonly name?: string;

@@ -3,12 +3,12 @@
 import type { Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { DeepProgress, Health, ProofStatus, Verification } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { bytesInWords, counted } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { type Columns, printRows } from '../terminal/table.js';
-import { warnOfLosses } from './losses.js';
-import { warnIfPaused } from './paused-repair.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { bytesInWords, counted } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { type Columns, printRows } from '../terminal/table.ts';
+import { warnOfLosses } from './losses.ts';
+import { warnIfPaused } from './paused-repair.ts';
 
 export interface VerifyCommandOptions extends ClusterOptions {
   readonly status?: boolean;

@@ -1,7 +1,7 @@
 /** Waits for repair jobs to finish. There is no timeout: it takes as long as the repair does. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { Progress } from '../terminal/progress.js';
-import { progressOf, type ShownJob } from './jobs.js';
+import { Progress } from '../terminal/progress.ts';
+import { progressOf, type ShownJob } from './jobs.ts';
 
 const POLL_MS = 200;
 const POLL_MS_MAX = 5000;

@@ -2,8 +2,8 @@
  * `mendlog wipe`: removes the bytes of erased, deleted, overwritten, trimmed and dropped values from all nodes' disks.
  */
 import type { Client, WipeStatus } from '@mendlog/client';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { Progress } from '../terminal/progress.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { Progress } from '../terminal/progress.ts';
 
 export interface WipeCommandOptions extends ClusterOptions {
   readonly wait?: number;

@@ -4,17 +4,17 @@ import { fstatSync } from 'node:fs';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { decodedInput } from '@mendlog/node/decoded-input';
-import { PARTLY_WRITTEN } from '../common/exit-status.js';
-import { counted } from '../terminal/format-numbers.js';
-import { Progress } from '../terminal/progress.js';
-import { say } from '../terminal/standard-error.js';
-import { BadLines } from './bad-lines.js';
-import type { AddedFields } from './field-envelope.js';
-import { inputLines } from './input-lines.js';
-import { type BatchTarget, LineAppender } from './line-appender.js';
-import { LineJoiner, type Multiline } from './line-joiner.js';
-import { isStackFrame, MULTILINE_HINT } from './stack-traces.js';
-import type { ValueFormat } from './value-format.js';
+import { PARTLY_WRITTEN } from '../common/exit-status.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { Progress } from '../terminal/progress.ts';
+import { say } from '../terminal/standard-error.ts';
+import { BadLines } from './bad-lines.ts';
+import type { AddedFields } from './field-envelope.ts';
+import { inputLines } from './input-lines.ts';
+import { type BatchTarget, LineAppender } from './line-appender.ts';
+import { LineJoiner, type Multiline } from './line-joiner.ts';
+import { isStackFrame, MULTILINE_HINT } from './stack-traces.ts';
+import type { ValueFormat } from './value-format.ts';
 
 export interface InputOptions {
   readonly format: ValueFormat;

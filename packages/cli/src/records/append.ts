@@ -4,11 +4,11 @@ import { bytesCodec, type HeadCondition } from '@mendlog/client';
 import { appendBatch, outcomesOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { appendInput, type InputOptions } from './append-input.js';
-import type { BatchTarget } from './line-appender.js';
-import { printWritten } from './put-delete.js';
-import { storedValue } from './value-format.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { appendInput, type InputOptions } from './append-input.ts';
+import type { BatchTarget } from './line-appender.ts';
+import { printWritten } from './put-delete.ts';
+import { storedValue } from './value-format.ts';
 
 export type AppendCommandOptions = ClusterOptions & InputOptions & HeadCondition;
 

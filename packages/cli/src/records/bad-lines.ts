@@ -1,8 +1,8 @@
 /** `--keep-going`: stores an invalid line as text or else as bytes, skips an overlong line, and counts each outcome. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
-import { counted } from '../terminal/format-numbers.js';
-import { type AddedFields, withFields } from './field-envelope.js';
+import { counted } from '../terminal/format-numbers.ts';
+import { type AddedFields, withFields } from './field-envelope.ts';
 
 const OUTCOMES = {
   storedAsText: 'stored as text',

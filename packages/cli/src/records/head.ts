@@ -1,5 +1,5 @@
 /** `mendlog head`: prints the highest counter of a serial partition. */
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 
 export async function runHead(name: string, options: ClusterOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);

@@ -1,9 +1,9 @@
 /** `mendlog keys`: prints the live keys of a partition with their values. */
 import { bytesCodec } from '@mendlog/client';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import { type RecordFormat, RecordPrinter } from './print-records.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import { type RecordFormat, RecordPrinter } from './print-records.ts';
 
 export interface KeysCommandOptions extends ClusterOptions, RecordFormat {
   readonly prefix?: string;

@@ -8,8 +8,8 @@ import type { AppendRetries } from '@mendlog/client/internal';
 import { type Backoff, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import { isBlank } from '@mendlog/node/split-input';
-import type { AddedFields } from './field-envelope.js';
-import { storedValue, type ValueFormat } from './value-format.js';
+import type { AddedFields } from './field-envelope.ts';
+import { storedValue, type ValueFormat } from './value-format.ts';
 
 export interface BatchTarget {
   /** Appends all values or none. */

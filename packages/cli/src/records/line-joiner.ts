@@ -13,8 +13,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { LIMITS } from '@mendlog/core';
 import { isBlank } from '@mendlog/node/split-input';
-import { type ContainerLine, headOf, joinLines, plainLine, unwrapLine } from './container-lines.js';
-import { continueRecord, type PlainKind, plainKindOf, startRecord, type TraceState } from './stack-traces.js';
+import { type ContainerLine, headOf, joinLines, plainLine, unwrapLine } from './container-lines.ts';
+import { continueRecord, type PlainKind, plainKindOf, startRecord, type TraceState } from './stack-traces.ts';
 
 /** `traces` joins only lines that show themselves to be continuations. `auto` also joins any text without a time. */
 export type Multiline = RegExp | 'traces' | 'auto';

@@ -9,10 +9,10 @@
  *
  * A search hit also has its partition and event time: last in a pipe, first on a terminal.
  */
-import { OutputLines } from '../terminal/output-lines.js';
-import { safeJson, safeText } from '../terminal/terminal-text.js';
-import { lineIn } from './field-envelope.js';
-import { rawValue, shownValue, storedForPerson, valueForPerson } from './shown-value.js';
+import { OutputLines } from '../terminal/output-lines.ts';
+import { safeJson, safeText } from '../terminal/terminal-text.ts';
+import { lineIn } from './field-envelope.ts';
+import { rawValue, shownValue, storedForPerson, valueForPerson } from './shown-value.ts';
 
 export interface PrintedRecord {
   readonly version: string;

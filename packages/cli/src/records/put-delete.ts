@@ -10,8 +10,8 @@ import {
 import { codeOf, LIMITS, MendlogError } from '@mendlog/core';
 import { isExpectedVersion } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { storedValue, type ValueFormat } from './value-format.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { storedValue, type ValueFormat } from './value-format.ts';
 
 export interface WriteCommandOptions extends ClusterOptions, KeyConditions {
   readonly consistency?: WriteLevel;

@@ -2,9 +2,9 @@
 import { bytesCodec, type Partition, type ReadRecord } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { type RecordFormat, RecordPrinter } from './print-records.js';
-import { rawValue } from './shown-value.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { type RecordFormat, RecordPrinter } from './print-records.ts';
+import { rawValue } from './shown-value.ts';
 
 export interface ReadCommandOptions extends ClusterOptions, RecordFormat {
   readonly consistency?: ConsistencyLevel;

@@ -2,10 +2,10 @@
 import { fstatSync } from 'node:fs';
 import { bytesCodec, type Partition } from '@mendlog/client';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import { Progress } from '../terminal/progress.js';
-import { type RecordFormat, RecordPrinter } from './print-records.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import { Progress } from '../terminal/progress.ts';
+import { type RecordFormat, RecordPrinter } from './print-records.ts';
 
 export interface ScanCommandOptions extends ClusterOptions, RecordFormat {
   readonly from?: string;

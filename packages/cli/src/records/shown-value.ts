@@ -1,7 +1,7 @@
 /** Formats stored values for display. */
 import { isUtf8 } from 'node:buffer';
-import { safeJson, safeText } from '../terminal/terminal-text.js';
-import { lineIn } from './field-envelope.js';
+import { safeJson, safeText } from '../terminal/terminal-text.ts';
+import { lineIn } from './field-envelope.ts';
 
 export type ShownValue =
   /** The value as single-line JSON. Text that is not JSON becomes a JSON string. */

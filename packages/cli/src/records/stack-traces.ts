@@ -5,7 +5,7 @@
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
  */
-import { isRequest, levelRank, WARN_RANK } from './line-levels.js';
+import { isRequest, levelRank, WARN_RANK } from './line-levels.ts';
 
 /** Which part of a log message or stack trace a record's latest line is in. This decides which lines may follow. */
 type Phase =

@@ -2,10 +2,10 @@
 
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { requirePartition } from '../connection/require-partition.js';
-import { REPORTING_MISSES } from './missed-records.js';
-import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { requirePartition } from '../connection/require-partition.ts';
+import { REPORTING_MISSES } from './missed-records.ts';
+import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.ts';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly lines: number;

@@ -1,7 +1,7 @@
 /** Converts input values to the bytes that are stored. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { type AddedFields, withFields } from './field-envelope.js';
+import { type AddedFields, withFields } from './field-envelope.ts';
 
 /**
  * The input formats of a value. `text` is stored as a JSON string, which the client's default codec decodes. `json` is

@@ -2,7 +2,7 @@
 
 import type { Client } from '@mendlog/client';
 import type { QueryRow } from '@mendlog/query';
-import { type FollowOptions, follow } from './follow.js';
+import { type FollowOptions, follow } from './follow.ts';
 
 export function followRows(
   client: Client,

@@ -7,9 +7,9 @@ import type { Client } from '@mendlog/client';
 import { encodeFrame, packItems, parseRecordId, RecentVersions, VERSION_LOWEST } from '@mendlog/core';
 import { cachedReadings, planQuery, type QueryRow } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
-import type { PrintedRecord } from '../records/print-records.js';
-import { warn } from '../terminal/standard-error.js';
-import { PartitionTails } from './partition-tails.js';
+import type { PrintedRecord } from '../records/print-records.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { PartitionTails } from './partition-tails.ts';
 
 export interface FollowOptions {
   readonly patterns: readonly string[];

@@ -1,8 +1,8 @@
 /** Parses and checks the partition argument of `search` and `query`. */
 
 import { MendlogError } from '@mendlog/core';
-import { listed } from '../flags/value-parsers.js';
-import { warn } from '../terminal/standard-error.js';
+import { listed } from '../flags/value-parsers.ts';
+import { warn } from '../terminal/standard-error.ts';
 
 export function patternsOf(names: string, query: string): readonly string[] {
   const patterns = listed(names);

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type TailedRecord } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { REPORTING_MISSES } from '../records/missed-records.js';
+import { REPORTING_MISSES } from '../records/missed-records.ts';
 
 interface Arrival {
   readonly partition: string;

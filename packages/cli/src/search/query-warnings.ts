@@ -1,7 +1,7 @@
 /** Prints the warnings of a query that is sent repeatedly, page by page or as an alert. */
 
 import type { QueryResult } from '@mendlog/query';
-import { warn } from '../terminal/standard-error.js';
+import { warn } from '../terminal/standard-error.ts';
 
 const UNTIMED_COUNT = /(?<=have their write time: )(\d+) of .*/;
 

@@ -15,14 +15,14 @@ import {
   type QueryRow,
   withTimesIn,
 } from '@mendlog/query';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { RecordPrinter } from '../records/print-records.js';
-import { type ContextFlags, withContext } from './context-flags.js';
-import { followRows } from './follow-rows.js';
-import { expectPartitions, patternsOf } from './partition-argument.js';
-import { PageWarnings } from './query-warnings.js';
-import { type RowFormat, RowLines } from './row-lines.js';
-import { storedRecords } from './stored-records.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { RecordPrinter } from '../records/print-records.ts';
+import { type ContextFlags, withContext } from './context-flags.ts';
+import { followRows } from './follow-rows.ts';
+import { expectPartitions, patternsOf } from './partition-argument.ts';
+import { PageWarnings } from './query-warnings.ts';
+import { type RowFormat, RowLines } from './row-lines.ts';
+import { storedRecords } from './stored-records.ts';
 
 export interface QueryCommandOptions extends ClusterOptions, RowFormat, ContextFlags {
   readonly fromTime?: number;

@@ -4,10 +4,10 @@ import { deflateSync, inflateSync } from 'node:zlib';
 import { MendlogError } from '@mendlog/core';
 import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
-import { OutputLines } from '../terminal/output-lines.js';
-import { warn } from '../terminal/standard-error.js';
-import { type Cell, Table, tabSeparated } from '../terminal/table.js';
-import { safeJson, safeText } from '../terminal/terminal-text.js';
+import { OutputLines } from '../terminal/output-lines.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { type Cell, Table, tabSeparated } from '../terminal/table.ts';
+import { safeJson, safeText } from '../terminal/terminal-text.ts';
 
 export interface RowFormat {
   readonly json?: boolean;

@@ -1,10 +1,10 @@
 /** `mendlog query --format`: the records that match a filter, as they were stored. */
 
 import { bytesCodec, type Client, type SearchOptions } from '@mendlog/client';
-import type { PrintedRecord } from '../records/print-records.js';
-import { warn } from '../terminal/standard-error.js';
-import { type FollowOptions, follow } from './follow.js';
-import { expectPartitions } from './partition-argument.js';
+import type { PrintedRecord } from '../records/print-records.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { type FollowOptions, follow } from './follow.ts';
+import { expectPartitions } from './partition-argument.ts';
 
 export async function* storedRecords(
   client: Client,

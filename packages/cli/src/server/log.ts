@@ -4,9 +4,9 @@ import { inspect } from 'node:util';
 import { MendlogError } from '@mendlog/core';
 import type { Log } from '@mendlog/node';
 import { levels, pino } from 'pino';
-import { Interrupted } from '../common/signals.js';
-import type { LineCounts } from './line-buffer.js';
-import { StandardStream } from './standard-stream.js';
+import { Interrupted } from '../common/signals.ts';
+import type { LineCounts } from './line-buffer.ts';
+import { StandardStream } from './standard-stream.ts';
 
 const LEVELS: readonly string[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
 

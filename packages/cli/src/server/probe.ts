@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { parseListen } from '@mendlog/node/config';
-import { readConfig } from '../common/config.js';
+import { readConfig } from '../common/config.ts';
 
 interface ServerFlags {
   readonly listen?: string | undefined;

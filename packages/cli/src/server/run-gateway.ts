@@ -1,13 +1,13 @@
 /** `mendlog gateway`: runs a gateway until it is stopped. */
 import { createGateway, letHeapGrow } from '@mendlog/node';
 import { gatewayOptionsOf, peersFromText } from '@mendlog/node/config';
-import { readConfig } from '../common/config.js';
-import { readPreviousSecret, readSecret } from '../common/secret.js';
-import { untilStopped } from '../common/signals.js';
-import { parentSupervisor } from '../local-cluster/node-control.js';
-import { shownUrl } from '../terminal/format-numbers.js';
-import { processLog } from './log.js';
-import { promptExit } from './prompt-exit.js';
+import { readConfig } from '../common/config.ts';
+import { readPreviousSecret, readSecret } from '../common/secret.ts';
+import { untilStopped } from '../common/signals.ts';
+import { parentSupervisor } from '../local-cluster/node-control.ts';
+import { shownUrl } from '../terminal/format-numbers.ts';
+import { processLog } from './log.ts';
+import { promptExit } from './prompt-exit.ts';
 
 export interface GatewayCommandOptions {
   readonly listen?: readonly string[];

@@ -3,12 +3,12 @@
 import { createNode, letHeapGrow } from '@mendlog/node';
 import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
 import { needsMigration } from '@mendlog/storage';
-import { readConfig } from '../common/config.js';
-import { readPreviousSecret, readSecret } from '../common/secret.js';
-import { untilStopped } from '../common/signals.js';
-import { shownUrl } from '../terminal/format-numbers.js';
-import { processLog } from './log.js';
-import { promptExit } from './prompt-exit.js';
+import { readConfig } from '../common/config.ts';
+import { readPreviousSecret, readSecret } from '../common/secret.ts';
+import { untilStopped } from '../common/signals.ts';
+import { shownUrl } from '../terminal/format-numbers.ts';
+import { processLog } from './log.ts';
+import { promptExit } from './prompt-exit.ts';
 
 export interface ServeOptions {
   readonly id?: string;

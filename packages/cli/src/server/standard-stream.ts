@@ -4,7 +4,7 @@
  */
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { LineBuffer, type LineCounts, type LineKind, type LineOutput } from './line-buffer.js';
+import { LineBuffer, type LineCounts, type LineKind, type LineOutput } from './line-buffer.ts';
 
 const RETRY_MS = 20;
 /** The longest that an exit waits for a stream to take the last lines. */

@@ -6,12 +6,12 @@ import type { Client } from '@mendlog/client';
 import { appendBatch, poolOf } from '@mendlog/client/internal';
 import { type Backoff, backoffMs, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown, type WriteLevel } from '@mendlog/core/quorum';
-import { unlessAborted } from '../common/signals.js';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
-import { type AddedFields, partsWithFields } from '../records/field-envelope.js';
-import { warn } from '../terminal/standard-error.js';
-import { warnRarely } from './messages.js';
-import { localZone, PartitionZones } from './partition-zones.js';
+import { unlessAborted } from '../common/signals.ts';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.ts';
+import { type AddedFields, partsWithFields } from '../records/field-envelope.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { warnRarely } from './messages.ts';
+import { localZone, PartitionZones } from './partition-zones.ts';
 
 export interface WriterOptions extends ClusterOptions {
   readonly partition: string;

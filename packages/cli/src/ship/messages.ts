@@ -1,5 +1,5 @@
 /** Messages of a shipper. It runs for months, so a lasting condition must not flood its own log. */
-import { warn } from '../terminal/standard-error.js';
+import { warn } from '../terminal/standard-error.ts';
 
 const REPEAT_MS = 3_600_000;
 const SUBJECTS_MAX = 10_000;

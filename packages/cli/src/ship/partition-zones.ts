@@ -14,7 +14,7 @@ import {
 } from '@mendlog/core';
 import { compareZones, type readingOf, type ZoneComparison } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { warnRarely } from './messages.js';
+import { warnRarely } from './messages.ts';
 
 type Options = Parameters<typeof readingOf>[0];
 

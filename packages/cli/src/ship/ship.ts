@@ -1,13 +1,13 @@
 /** `mendlog ship`: checks the options, runs the file or syslog shipper until it is stopped, and reports. */
 import { checkPartitionName, MendlogError } from '@mendlog/core';
-import { PARTLY_WRITTEN } from '../common/exit-status.js';
-import { counted } from '../terminal/format-numbers.js';
-import { warn } from '../terminal/standard-error.js';
-import { BatchWriter, type WriterOptions } from './batch-writer.js';
-import { PLACEHOLDER } from './files/partition-names.js';
-import { type FileOptions, shipFiles } from './files/ship-files.js';
-import type { SyslogOptions } from './syslog/listen-options.js';
-import { shipSyslog } from './syslog/ship-syslog.js';
+import { PARTLY_WRITTEN } from '../common/exit-status.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { BatchWriter, type WriterOptions } from './batch-writer.ts';
+import { PLACEHOLDER } from './files/partition-names.ts';
+import { type FileOptions, shipFiles } from './files/ship-files.ts';
+import type { SyslogOptions } from './syslog/listen-options.ts';
+import { shipSyslog } from './syslog/ship-syslog.ts';
 
 type ShipOptions = WriterOptions & FileOptions & SyslogOptions;
 

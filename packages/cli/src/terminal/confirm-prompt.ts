@@ -2,7 +2,7 @@
 
 import { createInterface } from 'node:readline';
 import { MendlogError } from '@mendlog/core';
-import { Interrupted } from '../common/signals.js';
+import { Interrupted } from '../common/signals.ts';
 
 export interface Dialogue {
   readonly input: NodeJS.ReadableStream;

@@ -1,6 +1,6 @@
 /** Buffers lines for stdout, with backpressure. Flushes every event-loop iteration, so none is delayed. */
 import { once } from 'node:events';
-import { outputFailure } from '../common/signals.js';
+import { outputFailure } from '../common/signals.ts';
 
 const GATHERED_MAX = 64 * 1024;
 

@@ -2,8 +2,8 @@
 import { fchmodSync, fstatSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { outputFailure, unlessAborted } from '../common/signals.js';
-import { toStandardOutput } from './output-lines.js';
+import { outputFailure, unlessAborted } from '../common/signals.ts';
+import { toStandardOutput } from './output-lines.ts';
 
 type Write = (chunk: string) => Promise<void>;
 

@@ -1,6 +1,6 @@
 /** A progress bar on stderr, with count, rate and estimated time remaining. */
-import { timeInWords } from './format-numbers.js';
-import { MessagePrinter } from './message-printer.js';
+import { timeInWords } from './format-numbers.ts';
+import { MessagePrinter } from './message-printer.ts';
 
 const BAR_CHARACTERS = 20;
 

@@ -1,5 +1,5 @@
 /** Prints messages on stderr, so that they stay out of a command's output. */
-import { safeText } from './terminal-text.js';
+import { safeText } from './terminal-text.ts';
 
 /** Prints a line unchanged. */
 export function say(message: string): void {

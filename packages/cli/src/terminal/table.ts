@@ -1,7 +1,7 @@
 /** Prints rows as a table on a terminal, tab-separated in a pipe, or as JSON Lines with `--json`. */
 
-import { bytesInWords } from './format-numbers.js';
-import { safeJson, safeText } from './terminal-text.js';
+import { bytesInWords } from './format-numbers.ts';
+import { safeJson, safeText } from './terminal-text.ts';
 
 export type Cell = string | number;
 

@@ -1,8 +1,8 @@
 /** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
 import type { BackupManifest } from '@mendlog/transfer/offline';
-import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.js';
-import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
+import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.ts';
+import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
 
 export interface BackupCommandOptions extends FolderOptions {
   readonly to: string;

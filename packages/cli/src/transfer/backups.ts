@@ -7,10 +7,10 @@ import {
   type PruneSummary,
   pruneBackups,
 } from '@mendlog/transfer';
-import { answersYes } from '../terminal/confirm-prompt.js';
-import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { type Columns, printRows } from '../terminal/table.js';
+import { answersYes } from '../terminal/confirm-prompt.ts';
+import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { type Columns, printRows } from '../terminal/table.ts';
 
 const COLUMNS: Columns<ListedBackup> = {
   backup: ({ id }) => id,

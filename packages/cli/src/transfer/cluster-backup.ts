@@ -8,9 +8,9 @@ import {
   type TransferProgress,
   verifyClusterBackup,
 } from '@mendlog/transfer';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
 
 interface BackupChoice {
   readonly backup?: string;

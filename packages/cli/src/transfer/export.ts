@@ -5,12 +5,12 @@ import { MendlogError } from '@mendlog/core';
 import { damagedPlaces } from '@mendlog/storage';
 import { exportFromCluster } from '@mendlog/transfer';
 import { exportPartition } from '@mendlog/transfer/offline';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.js';
-import { counted } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { writingTo } from '../terminal/output.js';
-import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { writingTo } from '../terminal/output.ts';
+import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.ts';
 
 export interface ExportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition: string;

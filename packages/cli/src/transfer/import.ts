@@ -5,13 +5,13 @@ import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { importArchive, importIntoCluster, savedReceipts } from '@mendlog/transfer';
 import { type ImportResult, importPartition } from '@mendlog/transfer/offline';
-import { whyUnreadable } from '../common/file-errors.js';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
-import { counted } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { warn } from '../terminal/standard-error.js';
-import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
+import { whyUnreadable } from '../common/file-errors.ts';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.ts';
 
 export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition?: string;

@@ -4,11 +4,11 @@ import type { Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
 import { type KafkaOptions, mirror } from '@mendlog/transfer';
-import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { listed } from '../flags/value-parsers.js';
-import { counted } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { safeText } from '../terminal/terminal-text.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { listed } from '../flags/value-parsers.ts';
+import { counted } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { safeText } from '../terminal/terminal-text.ts';
 
 export interface MirrorCommandOptions extends ClusterOptions {
   readonly to: string;

@@ -1,8 +1,8 @@
 /** `mendlog restore`: restores a backup into a new data directory. */
 import { restoreBackup } from '@mendlog/transfer/offline';
-import { bytesInWords, percentOf } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { summaryOf } from './backup.js';
+import { bytesInWords, percentOf } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { summaryOf } from './backup.ts';
 
 export interface RestoreCommandOptions {
   readonly to: string;

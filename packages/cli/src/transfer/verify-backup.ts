@@ -2,11 +2,11 @@
 import { loadKernel } from '@mendlog/merkle';
 import { secretOfFolder } from '@mendlog/storage';
 import { type VerifyProgress, verifyBackup } from '@mendlog/transfer/offline';
-import { readConfig } from '../common/config.js';
-import { readSecretsOfData } from '../common/secret.js';
-import { bytesInWords, percentOf } from '../terminal/format-numbers.js';
-import { MessagePrinter } from '../terminal/message-printer.js';
-import { summaryOf } from './backup.js';
+import { readConfig } from '../common/config.ts';
+import { readSecretsOfData } from '../common/secret.ts';
+import { bytesInWords, percentOf } from '../terminal/format-numbers.ts';
+import { MessagePrinter } from '../terminal/message-printer.ts';
+import { summaryOf } from './backup.ts';
 
 export interface VerifyBackupOptions {
   readonly secretFile?: string;

@@ -1,9 +1,9 @@
 // The parts of the file shipper, driven step by step, with an array in place of the cluster.
-import { BatchReader } from '../../src/ship/files/batch-reader.js';
-import { Checkpoints } from '../../src/ship/files/checkpoints.js';
-import { FileTracker } from '../../src/ship/files/file-tracker.js';
-import type { ReadOptions } from '../../src/ship/files/record-reader.js';
-import { StateDirectory } from '../../src/ship/files/state-directory.js';
+import { BatchReader } from '../../src/ship/files/batch-reader.ts';
+import { Checkpoints } from '../../src/ship/files/checkpoints.ts';
+import { FileTracker } from '../../src/ship/files/file-tracker.ts';
+import type { ReadOptions } from '../../src/ship/files/record-reader.ts';
+import { StateDirectory } from '../../src/ship/files/state-directory.ts';
 
 export interface Stored {
   readonly partition: string;

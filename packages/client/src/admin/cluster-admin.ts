@@ -18,11 +18,11 @@ import type {
   WipeStatus,
 } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.js';
-import { type ChangeOptions, signalOf } from './partition-options.js';
-import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.js';
-import { readAny } from './read-any.js';
-import { type WipeOptions, wipeCluster } from './wipe.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { type ChangeOptions, signalOf } from './partition-options.ts';
+import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.ts';
+import { readAny } from './read-any.ts';
+import { type WipeOptions, wipeCluster } from './wipe.ts';
 
 export interface WaitOptions extends ChangeOptions {
   /** Called several times a second until the change has ended. */

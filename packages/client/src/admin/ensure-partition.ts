@@ -2,14 +2,14 @@
 import { checkNames, checkPartitionName, MendlogError, toMendlogError } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { untilServed } from '@mendlog/transport/waiting';
-import type { NodePool } from '../connections/node-pool.js';
-import { copyOptions } from '../copy-options.js';
-import { PartitionAdmin } from './partition-admin.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { copyOptions } from '../copy-options.ts';
+import { PartitionAdmin } from './partition-admin.ts';
 import {
   CHANGE_OPTION_NAMES,
   type EnsurePartitionOptions,
   type PartitionDetails,
-} from './partition-options.js';
+} from './partition-options.ts';
 
 export async function ensurePartition(
   pool: NodePool,

@@ -13,9 +13,9 @@ import { covers } from '@mendlog/core/cluster';
 import type { Erasure } from '@mendlog/node';
 import { describeFilter, parsePipeline, type QueryResult, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.js';
-import type { Searches } from '../reads/search.js';
-import type { ChangeOptions } from './partition-options.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import type { Searches } from '../reads/search.ts';
+import type { ChangeOptions } from './partition-options.ts';
 
 /**
  * A list of erased records of one partition, with which a restore from a backup can leave them out. It contains no part

@@ -7,8 +7,8 @@ import { cursorPages, isDraining, MendlogError, unlessUnreachable } from '@mendl
 import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { routeTo, tryRoutes } from '../connections/node-routes.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import { routeTo, tryRoutes } from '../connections/node-routes.ts';
 import type {
   ChangeOptions,
   CreatePartitionOptions,
@@ -16,7 +16,7 @@ import type {
   PartitionDetails,
   PartitionTotals,
   UpdateOptions,
-} from './partition-options.js';
+} from './partition-options.ts';
 
 const PAGE_PARTITIONS = 1000;
 

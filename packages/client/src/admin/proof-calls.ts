@@ -3,9 +3,9 @@
  * cluster.
  */
 import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
-import type { NodePool } from '../connections/node-pool.js';
-import type { ChangeOptions } from './partition-options.js';
-import { readAny } from './read-any.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import type { ChangeOptions } from './partition-options.ts';
+import { readAny } from './read-any.ts';
 
 interface ProofSelection extends ChangeOptions {
   /** Restricts the call to this partition. Defaults to all partitions. */

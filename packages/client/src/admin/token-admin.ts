@@ -2,8 +2,8 @@
 import { MendlogError, namesOf } from '@mendlog/core';
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { type ChangeOptions, signalOf } from './partition-options.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import { type ChangeOptions, signalOf } from './partition-options.ts';
 
 /**
  * The options of `client.createToken()`: the token's permissions and expiry. A partition permission is a list of names

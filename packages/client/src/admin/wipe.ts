@@ -1,9 +1,9 @@
 /** Implements `client.cluster.wipe()`, as a series of calls that any node can serve. */
 import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import type { WipeStatus } from '@mendlog/node';
-import type { NodePool } from '../connections/node-pool.js';
-import type { ChangeOptions } from './partition-options.js';
-import { readAny } from './read-any.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import type { ChangeOptions } from './partition-options.ts';
+import { readAny } from './read-any.ts';
 
 /** The options of `client.cluster.wipe()`. */
 export interface WipeOptions extends ChangeOptions {

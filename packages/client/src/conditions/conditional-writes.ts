@@ -15,11 +15,11 @@ import {
 } from '@mendlog/core';
 import type { AtomicDrafts } from '@mendlog/core/extensions';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, type RetryPolicy } from '@mendlog/core/quorum';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { type AppendRetries, retryPolicyOf } from '../writes/append-retries.js';
-import { withRepeat } from '../writes/settled-writes.js';
-import type { WriteBatcher } from '../writes/write-batcher.js';
-import type { WriteHow, WriteResult } from '../writes/write-run.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import { type AppendRetries, retryPolicyOf } from '../writes/append-retries.ts';
+import { withRepeat } from '../writes/settled-writes.ts';
+import type { WriteBatcher } from '../writes/write-batcher.ts';
+import type { WriteHow, WriteResult } from '../writes/write-run.ts';
 
 export interface ConditionalRequest extends AtomicDrafts, Pick<WriteHow, 'level' | 'signal'> {
   readonly partition: string;

@@ -5,8 +5,8 @@
 import { errorOfCall, MendlogError } from '@mendlog/core';
 import { type AtomicWrite, modifiedValue, type WithKey } from '@mendlog/core/extensions';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { ReadRecord } from '../reads/record-decoder.js';
-import type { WriteResult } from '../writes/write-run.js';
+import type { ReadRecord } from '../reads/record-decoder.ts';
+import type { WriteResult } from '../writes/write-run.ts';
 
 interface Modification<T, Result> {
   readonly partition: string;

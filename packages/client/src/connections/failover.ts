@@ -9,7 +9,7 @@ import { canFailOver } from '@mendlog/core/quorum';
 import type { NodeCalls } from '@mendlog/node';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Clock } from '@mendlog/transport/runtime';
-import type { SlowLinks } from './slow-links.js';
+import type { SlowLinks } from './slow-links.ts';
 
 type NodeConnection = Connection<NodeCalls>;
 

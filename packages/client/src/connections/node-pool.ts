@@ -13,10 +13,10 @@ import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
-import { Failover } from './failover.js';
-import { Relay } from './relay.js';
-import { SlowLinks } from './slow-links.js';
+import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.ts';
+import { Failover } from './failover.ts';
+import { Relay } from './relay.ts';
+import { SlowLinks } from './slow-links.ts';
 
 export type NodeConnection = Connection<NodeCalls>;
 

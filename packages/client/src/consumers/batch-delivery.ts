@@ -23,11 +23,11 @@ import {
 } from '@mendlog/core';
 import { deadLetterKey } from '@mendlog/core/extensions';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.js';
-import type { ConsumeSettings } from './consume-options.js';
-import { expectTransient } from './consumer-lease.js';
-import { HandlerAttempt } from './handler-attempt.js';
-import { isOverwritten, missingAmong } from './removed-records.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import type { ConsumeSettings } from './consume-options.ts';
+import { expectTransient } from './consumer-lease.ts';
+import { HandlerAttempt } from './handler-attempt.ts';
+import { isOverwritten, missingAmong } from './removed-records.ts';
 
 /** The second argument of a consumer's handler. */
 export interface ConsumeContext {

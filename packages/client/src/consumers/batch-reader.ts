@@ -4,7 +4,7 @@
  */
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import type { ConsumeSettings } from './consume-options.js';
+import type { ConsumeSettings } from './consume-options.ts';
 
 export interface Batch {
   /** The records of the batch. Empty if nothing has arrived for a while. */

@@ -4,7 +4,7 @@ import { MendlogError, namesOf } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/extensions';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
-import { POSITION_WORDS, timeOf } from '../call-options.js';
+import { POSITION_WORDS, timeOf } from '../call-options.ts';
 
 /** The options of `partition.consume()`. */
 export interface ConsumeOptions {

@@ -9,13 +9,13 @@
 import { frameCounter, isSerialPartition, refuseGap } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import type { NodePool } from '../connections/node-pool.js';
-import { openTail } from '../reads/tail-options.js';
-import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
-import { BatchReader } from './batch-reader.js';
-import type { ConsumeSettings } from './consume-options.js';
-import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.js';
-import { SerialBatches } from './serial-batches.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { openTail } from '../reads/tail-options.ts';
+import { BatchDelivery, type DeliveryParts } from './batch-delivery.ts';
+import { BatchReader } from './batch-reader.ts';
+import type { ConsumeSettings } from './consume-options.ts';
+import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.ts';
+import { SerialBatches } from './serial-batches.ts';
 
 /** How long a replica that still serves dropped or erased records gets to remove them. */
 const DROP_WAIT_MS = 250;

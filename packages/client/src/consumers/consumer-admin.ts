@@ -4,9 +4,9 @@ import { checkNames, cursorPages, isDraining, type MendlogError } from '@mendlog
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import { type ChangeOptions, signalOf } from '../admin/partition-options.js';
-import { POSITION_WORDS, timeOf } from '../call-options.js';
-import type { NodePool } from '../connections/node-pool.js';
+import { type ChangeOptions, signalOf } from '../admin/partition-options.ts';
+import { POSITION_WORDS, timeOf } from '../call-options.ts';
+import type { NodePool } from '../connections/node-pool.ts';
 
 /** The state of a named consumer of a partition. */
 export interface Consumer {

@@ -10,14 +10,14 @@
  * sweep gives idle partitions a turn too.
  */
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
-import { PartitionAdmin } from '../admin/partition-admin.js';
-import type { NodePool } from '../connections/node-pool.js';
-import type { DeliveryParts } from './batch-delivery.js';
-import { expectTransient } from './consumer-lease.js';
-import { covers, type GroupSettings } from './group-options.js';
-import { awaitFirstRun, hasPosition, storePosition } from './group-position.js';
-import { leasePollsOf } from './lease-polls.js';
-import { PartitionTurns, type TurnHost } from './partition-turns.js';
+import { PartitionAdmin } from '../admin/partition-admin.ts';
+import type { NodePool } from '../connections/node-pool.ts';
+import type { DeliveryParts } from './batch-delivery.ts';
+import { expectTransient } from './consumer-lease.ts';
+import { covers, type GroupSettings } from './group-options.ts';
+import { awaitFirstRun, hasPosition, storePosition } from './group-position.ts';
+import { leasePollsOf } from './lease-polls.ts';
+import { PartitionTurns, type TurnHost } from './partition-turns.ts';
 
 /** The mean interval of polls. It is jittered, or a process that polls just after another would find no work. */
 const POLL_MS = 1000;

@@ -2,11 +2,11 @@
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import { endCursor, type TailCursor } from '@mendlog/transport/tail';
-import type { NodePool } from '../connections/node-pool.js';
-import { tailNodesOf } from '../reads/tail-nodes.js';
-import type { ConsumeSettings } from './consume-options.js';
-import { ConsumerAdmin } from './consumer-admin.js';
-import { callLeases, leasePollsOf } from './lease-polls.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { tailNodesOf } from '../reads/tail-nodes.ts';
+import type { ConsumeSettings } from './consume-options.ts';
+import { ConsumerAdmin } from './consumer-admin.ts';
+import { callLeases, leasePollsOf } from './lease-polls.ts';
 
 export interface Progress {
   readonly cursor: TailCursor;

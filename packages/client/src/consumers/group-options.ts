@@ -2,8 +2,8 @@
 import { checkNames, MendlogError } from '@mendlog/core';
 import { allowsPartition, isPartitionPattern } from '@mendlog/core/cluster';
 import { checkConsumerName } from '@mendlog/core/extensions';
-import type { Codec, Schema } from '../codec.js';
-import { CONSUME_OPTION_NAMES, type ConsumeOptions, checkRange, consumeSettings } from './consume-options.js';
+import type { Codec, Schema } from '../codec.ts';
+import { CONSUME_OPTION_NAMES, type ConsumeOptions, checkRange, consumeSettings } from './consume-options.ts';
 
 /** The options of `client.consume()`. Those of `partition.consume()` apply to each partition. */
 export interface ConsumePatternOptions<T = unknown>

@@ -3,11 +3,11 @@
  * afterwards, a partition without a position is newer than the consumer.
  */
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
-import type { NodePool } from '../connections/node-pool.js';
-import { consumeSettings } from './consume-options.js';
-import { ConsumerAdmin } from './consumer-admin.js';
-import { ConsumerLease } from './consumer-lease.js';
-import { covers, type GroupSettings } from './group-options.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { consumeSettings } from './consume-options.ts';
+import { ConsumerAdmin } from './consumer-admin.ts';
+import { ConsumerLease } from './consumer-lease.ts';
+import { covers, type GroupSettings } from './group-options.ts';
 
 const REFUSED: ReadonlySet<ErrorCode> = new Set(['FORBIDDEN', 'TOO_LARGE', 'BAD_REQUEST']);
 /** How long a first run may store no position before it is taken to have ended. */

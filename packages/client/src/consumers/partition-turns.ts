@@ -4,12 +4,12 @@
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.js';
-import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
-import { ActiveConsumer } from './consume.js';
-import { type ConsumeSettings, consumeSettings } from './consume-options.js';
-import { ConsumerLease, expectTransient, type Term } from './consumer-lease.js';
-import type { GroupSettings } from './group-options.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { BatchDelivery, type DeliveryParts } from './batch-delivery.ts';
+import { ActiveConsumer } from './consume.ts';
+import { type ConsumeSettings, consumeSettings } from './consume-options.ts';
+import { ConsumerLease, expectTransient, type Term } from './consumer-lease.ts';
+import type { GroupSettings } from './group-options.ts';
 
 /** The part of ConsumerGroup that its partitions use. */
 export interface TurnHost {

@@ -16,10 +16,10 @@ import {
   type VersionRun,
   withVersion,
 } from '@mendlog/transport/tail';
-import type { Batch, BatchReader } from './batch-reader.js';
-import type { ConsumeSettings } from './consume-options.js';
-import type { Term } from './consumer-lease.js';
-import { byVersion, type SerialSource, SerialUnits } from './serial-units.js';
+import type { Batch, BatchReader } from './batch-reader.ts';
+import type { ConsumeSettings } from './consume-options.ts';
+import type { Term } from './consumer-lease.ts';
+import { byVersion, type SerialSource, SerialUnits } from './serial-units.ts';
 
 interface SerialParts extends SerialSource {
   readonly settings: ConsumeSettings;

@@ -19,9 +19,9 @@ import {
   withoutErasers,
 } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import type { ScanPage } from '../reads/scan-pages.js';
-import { expectTransient } from './consumer-lease.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import type { ScanPage } from '../reads/scan-pages.ts';
+import { expectTransient } from './consumer-lease.ts';
 
 export interface SerialSource {
   readonly pool: NodePool;

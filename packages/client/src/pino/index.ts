@@ -15,9 +15,9 @@ import {
 } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
-import { batcherOf, type ClientOptions, createClientWithRetries, poolOf } from '../client.js';
-import { BACKOFF, LineShipper, type Target } from './line-shipper.js';
-import { Spool } from './spool.js';
+import { batcherOf, type ClientOptions, createClientWithRetries, poolOf } from '../client.ts';
+import { BACKOFF, LineShipper, type Target } from './line-shipper.ts';
+import { Spool } from './spool.ts';
 
 /** The `options` of the transport. */
 export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'consistency'> {

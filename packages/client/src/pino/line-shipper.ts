@@ -20,9 +20,9 @@ import {
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import { settled } from '../writes/settled-writes.js';
-import type { WriteResult } from '../writes/write-run.js';
-import { hexOf, type Line, RENEW_MS, type Spool } from './spool.js';
+import { settled } from '../writes/settled-writes.ts';
+import type { WriteResult } from '../writes/write-run.ts';
+import { hexOf, type Line, RENEW_MS, type Spool } from './spool.ts';
 
 export interface LineShipperOptions {
   readonly runtime: Runtime;

@@ -11,8 +11,8 @@ import {
   sendInParts,
 } from '@mendlog/transport/shared-calls';
 import type { Span } from '@mendlog/transport/tracing';
-import type { NodePool } from '../connections/node-pool.js';
-import { traced, traceOf } from '../tracing.js';
+import type { NodePool } from '../connections/node-pool.ts';
+import { traced, traceOf } from '../tracing.ts';
 
 interface Read {
   readonly partition: string;

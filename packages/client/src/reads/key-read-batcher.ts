@@ -13,10 +13,10 @@ import {
 } from '@mendlog/core';
 import { type Level, levelText, packKeyQueries } from '@mendlog/core/quorum';
 import type { Span } from '@mendlog/transport/tracing';
-import { queueBounds, queueTimeout, timeLeftMs } from '../connections/backpressure.js';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { RequestPacer } from '../connections/request-pacer.js';
-import { traced, traceOf } from '../tracing.js';
+import { queueBounds, queueTimeout, timeLeftMs } from '../connections/backpressure.ts';
+import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import { RequestPacer } from '../connections/request-pacer.ts';
+import { traced, traceOf } from '../tracing.ts';
 
 interface PendingGet {
   readonly partition: string;

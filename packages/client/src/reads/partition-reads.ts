@@ -9,9 +9,9 @@ import {
 } from '@mendlog/core';
 import type { Described, LastRecords, LastRecordsRequest, NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { CallOptions, EntriesOptions } from '../call-options.js';
-import type { NodePool } from '../connections/node-pool.js';
-import { type ScanPage, scanPages } from './scan-pages.js';
+import type { CallOptions, EntriesOptions } from '../call-options.ts';
+import type { NodePool } from '../connections/node-pool.ts';
+import { type ScanPage, scanPages } from './scan-pages.ts';
 
 export type FramePages = AsyncGenerator<Uint8Array[], void, undefined>;
 export type KeyQuery = Pick<EntriesOptions, 'prefix' | 'after' | 'limit'>;

@@ -8,9 +8,9 @@ import {
   versionAfter,
   versionBefore,
 } from '@mendlog/core';
-import type { Codec } from '../codec.js';
-import { schemaIssues } from '../schema-issues.js';
-import type { SeenCounters } from '../writes/seen-counters.js';
+import type { Codec } from '../codec.ts';
+import { schemaIssues } from '../schema-issues.ts';
+import type { SeenCounters } from '../writes/seen-counters.ts';
 
 /** A stored record with its decoded value. */
 export interface ReadRecord<T> {

@@ -19,12 +19,12 @@ import {
   type EntriesOptions,
   OPTION_NAMES,
   type ScanOptions,
-} from '../call-options.js';
-import type { NodePool } from '../connections/node-pool.js';
-import { flattenPages } from './flatten-pages.js';
-import { PartitionReads } from './partition-reads.js';
-import type { ReadRecord, RecordDecoder } from './record-decoder.js';
-import { Snapshot } from './snapshot.js';
+} from '../call-options.ts';
+import type { NodePool } from '../connections/node-pool.ts';
+import { flattenPages } from './flatten-pages.ts';
+import { PartitionReads } from './partition-reads.ts';
+import type { ReadRecord, RecordDecoder } from './record-decoder.ts';
+import { Snapshot } from './snapshot.ts';
 
 /** A live key with its record. */
 export type Entry<T> = ReadRecord<T> & { readonly key: string };

@@ -11,12 +11,12 @@ import {
 } from '@mendlog/query';
 import { LinkedAbort, NodeSilence, untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
-import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.js';
-import type { Codec } from '../codec.js';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { warnOnce } from '../warn-once.js';
-import { abortableIterator } from './abortable-iterator.js';
-import type { ReadRecord } from './record-decoder.js';
+import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.ts';
+import type { Codec } from '../codec.ts';
+import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import { warnOnce } from '../warn-once.ts';
+import { abortableIterator } from './abortable-iterator.ts';
+import type { ReadRecord } from './record-decoder.ts';
 
 interface RangeOptions extends CallOptions {
   /** The earliest event time: inclusive, in milliseconds since 1970. */

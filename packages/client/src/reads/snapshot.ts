@@ -16,8 +16,8 @@ import {
   putKey,
   type VersionRange,
 } from '@mendlog/core';
-import type { FramePages, KeyQuery, PartitionReads } from './partition-reads.js';
-import { SerialLog } from './serial-log.js';
+import type { FramePages, KeyQuery, PartitionReads } from './partition-reads.ts';
+import { SerialLog } from './serial-log.ts';
 
 /** How often a snapshot starts, if trims or purges keep overtaking it. */
 const ATTEMPTS_MAX = 5;

@@ -14,9 +14,9 @@ import {
   type TailQuery,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { NodePool, PoolNode } from '../connections/node-pool.js';
-import { leadsTo, type NodeRoute, routeTo, tryRoutes } from '../connections/node-routes.js';
-import { idleTailsOf } from './idle-tails.js';
+import type { NodePool, PoolNode } from '../connections/node-pool.ts';
+import { leadsTo, type NodeRoute, routeTo, tryRoutes } from '../connections/node-routes.ts';
+import { idleTailsOf } from './idle-tails.ts';
 
 export function tailNodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
   const current = (): RoutedNode[] =>

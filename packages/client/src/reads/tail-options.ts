@@ -14,10 +14,10 @@ import {
   type TailSettings,
   type TailStart,
 } from '@mendlog/transport/tail';
-import { timeOf } from '../call-options.js';
-import type { NodePool } from '../connections/node-pool.js';
-import type { SeenCounters } from '../writes/seen-counters.js';
-import { tailNodesOf } from './tail-nodes.js';
+import { timeOf } from '../call-options.ts';
+import type { NodePool } from '../connections/node-pool.ts';
+import type { SeenCounters } from '../writes/seen-counters.ts';
+import { tailNodesOf } from './tail-nodes.ts';
 
 /** The options of `partition.tail()`. */
 export interface TailOptions {

@@ -2,8 +2,8 @@
  * Tracks the keys whose put or delete has an unknown outcome, with the highest counter that those writes can have. The
  * client's next write of such a key must exceed that counter, so that the abandoned write cannot override it.
  */
-import type { SeenCounters } from './seen-counters.js';
-import type { WriteRun } from './write-run.js';
+import type { SeenCounters } from './seen-counters.ts';
+import type { WriteRun } from './write-run.ts';
 
 /**
  * The maximum number of tracked keys. Beyond it, the keys are forgotten, and the next write to each of their partitions

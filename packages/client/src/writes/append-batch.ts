@@ -1,9 +1,9 @@
 /** Appends for Mendlog's own programs, which take bytes and bypass `Partition`. */
 import { draftOf, isSerialPartition, newAppendDrafts } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { WriteOptions } from '../call-options.js';
-import { batcherOf, type Client, poolOf } from '../client.js';
-import type { WriteHow, WriteResult } from './write-run.js';
+import type { WriteOptions } from '../call-options.ts';
+import { batcherOf, type Client, poolOf } from '../client.ts';
+import type { WriteHow, WriteResult } from './write-run.ts';
 
 /** Appends as many values as one request can hold, all or none. Retries like any append, but within the budget of `retries`. */
 export async function appendBatch(

@@ -16,8 +16,8 @@
 import { MendlogError } from '@mendlog/core';
 import { TURN_MAX } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { NodeConnection } from '../connections/node-pool.js';
-import type { Line, Place, SentTo, Stored, WriteRun } from './write-run.js';
+import type { NodeConnection } from '../connections/node-pool.ts';
+import type { Line, Place, SentTo, Stored, WriteRun } from './write-run.ts';
 
 const NONE = Number.POSITIVE_INFINITY;
 

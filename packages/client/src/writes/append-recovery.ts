@@ -14,12 +14,12 @@ import {
   requestedDelayMs,
 } from '@mendlog/core/quorum';
 import { atIterationEnd, type Batch, SharedCalls } from '@mendlog/transport/shared-calls';
-import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
-import { newRetryBudget } from '../connections/retry-budget.js';
-import { traceOf } from '../tracing.js';
-import { type AppendRetries, retryPolicyOf } from './append-retries.js';
-import { type Outcome, outcomesIn } from './write-request.js';
-import type { WriteRun } from './write-run.js';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.ts';
+import { newRetryBudget } from '../connections/retry-budget.ts';
+import { traceOf } from '../tracing.ts';
+import { type AppendRetries, retryPolicyOf } from './append-retries.ts';
+import { type Outcome, outcomesIn } from './write-request.ts';
+import type { WriteRun } from './write-run.ts';
 
 export class AppendRecovery {
   /** Limits the retries after OVERLOADED. */

@@ -9,11 +9,11 @@
  */
 import { LIMITS, type MendlogError } from '@mendlog/core';
 import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
-import type { NodeConnection } from '../connections/node-pool.js';
-import { AbandonedKeys } from './abandoned-keys.js';
-import type { SeenCounters } from './seen-counters.js';
-import { mayBeStuck, type Sent } from './silent-peers.js';
-import type { WriteRun } from './write-run.js';
+import type { NodeConnection } from '../connections/node-pool.ts';
+import { AbandonedKeys } from './abandoned-keys.ts';
+import type { SeenCounters } from './seen-counters.ts';
+import { mayBeStuck, type Sent } from './silent-peers.ts';
+import type { WriteRun } from './write-run.ts';
 
 /** The runs of one partition in one request. */
 export interface SentGroup extends Sent {

@@ -5,11 +5,11 @@ import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/co
 import { isOutcomeUnknown, type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { atIterationEnd, type Batch, type Results, SharedCalls } from '@mendlog/transport/shared-calls';
-import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
-import { type AppendRetries, retryPolicyOf } from './append-retries.js';
-import type { SeenCounters } from './seen-counters.js';
-import { withRepeat } from './settled-writes.js';
-import type { WriteHow, WriteResult } from './write-run.js';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.ts';
+import { type AppendRetries, retryPolicyOf } from './append-retries.ts';
+import type { SeenCounters } from './seen-counters.ts';
+import { withRepeat } from './settled-writes.ts';
+import type { WriteHow, WriteResult } from './write-run.ts';
 
 type AppendOnce = NodeConnection['call']['batches']['appendOnce']['mutate'];
 type Input = Parameters<AppendOnce>[0];

@@ -4,7 +4,7 @@
  */
 import { MendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import type { WriteBatcher } from './write-batcher.js';
+import type { WriteBatcher } from './write-batcher.ts';
 
 /** How long writes may take to fail once the client has disconnected. It exceeds any pause between two retries. */
 const FAILING_MS_MAX = 5000;

@@ -6,8 +6,8 @@
  * outcome. That holds even for puts to the same node, which may coordinate one and forward or refuse the other.
  */
 import type { Clock } from '@mendlog/transport/runtime';
-import type { Sent } from './silent-peers.js';
-import type { WriteRun } from './write-run.js';
+import type { Sent } from './silent-peers.ts';
+import type { WriteRun } from './write-run.ts';
 
 /** A request in flight. */
 export interface SentRequest extends Sent {

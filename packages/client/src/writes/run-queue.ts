@@ -10,8 +10,8 @@ import {
   type MendlogError,
   type QueueBounds,
 } from '@mendlog/core';
-import { queueTimeout } from '../connections/backpressure.js';
-import { isAlike, type WriteResult, type WriteRun } from './write-run.js';
+import { queueTimeout } from '../connections/backpressure.ts';
+import { isAlike, type WriteResult, type WriteRun } from './write-run.ts';
 
 /** Size at which a request is closed. A single large value may exceed it. Nodes accept 8 MiB. */
 export const BATCH_BYTES_TARGET = 1024 * 1024;

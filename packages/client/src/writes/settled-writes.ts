@@ -1,8 +1,8 @@
 /** The outcomes of several writes that were started together. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
-import type { WriteOptions } from '../call-options.js';
-import type { WriteResult } from './write-run.js';
+import type { WriteOptions } from '../call-options.ts';
+import type { WriteResult } from './write-run.ts';
 
 /** The result of one write of `appendAll()` or `putMany()`. */
 export type WriteSettled =

@@ -1,5 +1,5 @@
 /** Judges a request in flight by what its node reports of its peers, to one of which it may have forwarded the request. */
-import type { NodeConnection } from '../connections/node-pool.js';
+import type { NodeConnection } from '../connections/node-pool.ts';
 
 export interface Sent {
   readonly connection: NodeConnection;

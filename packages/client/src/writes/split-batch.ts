@@ -4,7 +4,7 @@
  * may fall into different requests, so the sender must admit each later request again (put-order.ts).
  */
 import { groupValues } from '@mendlog/core';
-import type { WriteRun } from './write-run.js';
+import type { WriteRun } from './write-run.ts';
 
 /** The maximum number of requests for a batch. The last one takes whatever is left, and does not fail over. */
 export const REQUESTS_MAX = 8;

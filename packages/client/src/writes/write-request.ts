@@ -4,10 +4,10 @@
  */
 import { MendlogError, packedRunsBytes, packRuns } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { NodeConnection } from '../connections/node-pool.js';
-import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
-import type { SentGroup } from './head-limits.js';
-import { isSameLevel, type Stored, type WriteHow, type WriteRun } from './write-run.js';
+import type { NodeConnection } from '../connections/node-pool.ts';
+import { acquireBuffer, releaseBuffer } from './buffer-pool.ts';
+import type { SentGroup } from './head-limits.ts';
+import { isSameLevel, type Stored, type WriteHow, type WriteRun } from './write-run.ts';
 
 export type Outcome = Stored | MendlogError;
 

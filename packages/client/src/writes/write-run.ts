@@ -20,11 +20,11 @@ import type { ConditionalWrite } from '@mendlog/core/extensions';
 import { FIRST_SEND, type WriteLevel, type WriteOrder } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Span } from '@mendlog/transport/tracing';
-import type { NodeConnection } from '../connections/node-pool.js';
-import type { AppendRetries } from './append-retries.js';
-import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
-import type { ReroutedWrite } from './rejected-writes.js';
-import { failAs } from './write-errors.js';
+import type { NodeConnection } from '../connections/node-pool.ts';
+import type { AppendRetries } from './append-retries.ts';
+import { acquireBuffer, releaseBuffer } from './buffer-pool.ts';
+import type { ReroutedWrite } from './rejected-writes.ts';
+import { failAs } from './write-errors.ts';
 
 /** The acknowledgement of a write. */
 export interface WriteResult {

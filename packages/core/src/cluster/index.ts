@@ -6,7 +6,7 @@ export type {
   LogFormat,
   PartitionOptions,
   ProposedEntry,
-} from '../ports/stored/catalog.js';
+} from '../ports/stored/catalog.ts';
 export {
   type ClusterLayout,
   type EpochBallots,
@@ -16,7 +16,7 @@ export {
   MOVE_PHASES,
   type Move,
   type Roster,
-} from '../ports/stored/membership.js';
+} from '../ports/stored/membership.ts';
 export {
   CLUSTER_OPERATIONS,
   type ClusterOperation,
@@ -24,15 +24,15 @@ export {
   PARTITION_OPERATIONS,
   type PartitionOperation,
   type TokenEntry,
-} from '../ports/stored/tokens.js';
-export { covers } from '../record/partition-name.js';
+} from '../ports/stored/tokens.ts';
+export { covers } from '../record/partition-name.ts';
 export {
   CatalogChange,
   type ChangeOutcome,
   type ChangeStep,
   type EntryContent,
-} from './catalog/catalog-change.js';
-export { catalogEntryText, checkPartitionOptions, mergeEntries } from './catalog/catalog-entry.js';
+} from './catalog/catalog-change.ts';
+export { catalogEntryText, checkPartitionOptions, mergeEntries } from './catalog/catalog-entry.ts';
 export {
   type CatalogAcceptance,
   type CatalogBallots,
@@ -40,7 +40,7 @@ export {
   type CatalogSeal,
   CatalogState,
   type Learned,
-} from './catalog/catalog-state.js';
+} from './catalog/catalog-state.ts';
 export {
   configuredEntry,
   createdEntry,
@@ -52,26 +52,26 @@ export {
   type SettingsPatch,
   settledEntry,
   updatedEntry,
-} from './catalog/entry-content.js';
-export { LOG_FORMAT_LENGTHS_MAX } from './catalog/log-format.js';
-export { mergePartitions } from './catalog/merge-partitions.js';
-export { placedGroups } from './catalog/placed-groups.js';
-export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.js';
-export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/common-time.js';
-export type { ClockReading } from './clock/trusted-time.js';
+} from './catalog/entry-content.ts';
+export { LOG_FORMAT_LENGTHS_MAX } from './catalog/log-format.ts';
+export { mergePartitions } from './catalog/merge-partitions.ts';
+export { placedGroups } from './catalog/placed-groups.ts';
+export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.ts';
+export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/common-time.ts';
+export type { ClockReading } from './clock/trusted-time.ts';
 export {
   ASIDE_REASONS,
   type AsideReason,
   asideReasonOf,
   type ClusterFitness,
   chooseCoordinator,
-} from './fitness/coordinator-choice.js';
-export { CutLinks } from './fitness/cut-links.js';
-export { FlapDamper } from './fitness/flap-damper.js';
-export { FlushTimes } from './fitness/flush-times.js';
-export { type Blame, blameForLinks, isAtFault } from './fitness/link-blame.js';
-export { LinkJudge, RECONNECT_MS } from './fitness/link-judge.js';
-export { isLate, LOSS_WINDOW_MS } from './fitness/loss-detector.js';
+} from './fitness/coordinator-choice.ts';
+export { CutLinks } from './fitness/cut-links.ts';
+export { FlapDamper } from './fitness/flap-damper.ts';
+export { FlushTimes } from './fitness/flush-times.ts';
+export { type Blame, blameForLinks, isAtFault } from './fitness/link-blame.ts';
+export { LinkJudge, RECONNECT_MS } from './fitness/link-judge.ts';
+export { isLate, LOSS_WINDOW_MS } from './fitness/loss-detector.ts';
 export {
   type DiskCondition,
   isBroken,
@@ -80,9 +80,9 @@ export {
   linkTo,
   type NodeCondition,
   shownStateOf,
-} from './fitness/node-condition.js';
-export { canForgetLayout, type LayoutFacts, layoutAfter, layoutChange, layoutText } from './layout-change.js';
-export { afterBallot, highestBallots } from './membership/epoch-register.js';
+} from './fitness/node-condition.ts';
+export { canForgetLayout, type LayoutFacts, layoutAfter, layoutChange, layoutText } from './layout-change.ts';
+export { afterBallot, highestBallots } from './membership/epoch-register.ts';
 export {
   advanced,
   decidingRosters,
@@ -94,7 +94,7 @@ export {
   requiredFor,
   reverted,
   withMove,
-} from './membership/membership.js';
+} from './membership/membership.ts';
 export {
   blockingChange,
   blockingPartition,
@@ -102,9 +102,9 @@ export {
   type MembershipChange,
   type NodeFacts,
   planMove,
-} from './membership/plan-move.js';
-export { replacementOf } from './membership/replaced-cluster.js';
-export { describeMissingQuorum } from './missing-quorum.js';
+} from './membership/plan-move.ts';
+export { replacementOf } from './membership/replaced-cluster.ts';
+export { describeMissingQuorum } from './missing-quorum.ts';
 export {
   ALL_GRANTS,
   allowsCluster,
@@ -116,8 +116,8 @@ export {
   isPartitionPattern,
   patternsWithin,
   seesPartition,
-} from './tokens/grants.js';
-export { principalOf, UNNAMED_TOKEN } from './tokens/principal.js';
-export { restoresTokens } from './tokens/restores-tokens.js';
-export { type TokenSource, tokensSyncedMs } from './tokens/token-quorum.js';
-export { TokenSet, type TokenState, type TokenStatus } from './tokens/token-set.js';
+} from './tokens/grants.ts';
+export { principalOf, UNNAMED_TOKEN } from './tokens/principal.ts';
+export { restoresTokens } from './tokens/restores-tokens.ts';
+export { type TokenSource, tokensSyncedMs } from './tokens/token-quorum.ts';
+export { TokenSet, type TokenState, type TokenStatus } from './tokens/token-set.ts';

@@ -13,8 +13,8 @@
  * it has no records. This cannot happen when all stores are new, as after a restore from backup: then it is
  * enough that one node of every old majority is still a replica.
  */
-import type { ClusterLayout, KnownLayout } from '../ports/stored/membership.js';
-import { majorityOf } from '../quorum/consistency-levels.js';
+import type { ClusterLayout, KnownLayout } from '../ports/stored/membership.ts';
+import { majorityOf } from '../quorum/consistency-levels.ts';
 
 /**
  * The effect of a layout change: `none` if every partition keeps its replicas, `safe` if replicas change but

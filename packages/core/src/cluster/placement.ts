@@ -4,7 +4,7 @@
  * the nodes by descending score, whose first N are its replicas. Adding or removing a node moves
  * only the partitions that it gains or loses.
  */
-import { placedAs } from '../record/partition-name.js';
+import { placedAs } from '../record/partition-name.ts';
 
 export interface ZonedNode {
   readonly id: string;

@@ -8,7 +8,7 @@
  * adaptive LIFO ("Fail at Scale", ACM Queue 2015), order is preserved, because a client's records must get
  * versions in the order it sent them.
  */
-import { MendlogError } from '../errors/mendlog-error.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
 
 export interface QueueBounds {
   readonly itemsMax: number;

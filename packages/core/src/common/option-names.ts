@@ -1,6 +1,6 @@
 /** Refuses unknown options. A call that ignored one, such as a misspelled `dryRun`, would do what was not asked. */
-import { MendlogError } from '../errors/mendlog-error.js';
-import { adviceForName } from './nearest-name.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { adviceForName } from './nearest-name.ts';
 
 /** The keys of an options type. Omitting one is a compile error. */
 export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySet<string> {

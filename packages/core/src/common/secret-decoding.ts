@@ -7,8 +7,8 @@
  * Earlier releases kept a variable's trailing newline and decoded every invalid byte as U+FFFD. Their data is
  * keyed with that, so those interpretations are also tried where a key has already been chosen.
  */
-import { MendlogError } from '../errors/mendlog-error.js';
-import { type TextEncoding, textOf } from './read-text.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { type TextEncoding, textOf } from './read-text.ts';
 
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const TextDecoder: new (

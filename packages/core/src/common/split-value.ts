@@ -1,6 +1,6 @@
 /** Cuts a line that is too long for one record, without cutting a character. */
-import { concat } from './bytes.js';
-import { LIMITS } from './limits.js';
+import { concat } from './bytes.ts';
+import { LIMITS } from './limits.ts';
 
 const [QUOTE, BACKSLASH, OPEN, CLOSE, U] = [0x22, 0x5c, 0x7b, 0x7d, 0x75];
 /** The first two digits of an escape for the second half of a surrogate pair. */

@@ -1,9 +1,9 @@
 /** Cases for engines that set `storesErasers`: a store never holds both an eraser and the append that it erases. */
-import { type Eraser, eraserOf } from '../record/eraser.js';
-import { encodeFrame } from '../record/record.js';
-import { storeCase } from './opened-store.js';
-import type { StoreCase } from './store-engine.js';
-import { frame, keyedFrame, version } from './test-records.js';
+import { type Eraser, eraserOf } from '../record/eraser.ts';
+import { encodeFrame } from '../record/record.ts';
+import { storeCase } from './opened-store.ts';
+import type { StoreCase } from './store-engine.ts';
+import { frame, keyedFrame, version } from './test-records.ts';
 
 const VICTIMS = {
   'with a key': keyedFrame(version(2), 'secret', {

@@ -4,8 +4,8 @@
  * Values are compared by their text form, which failures also show: fields sorted by name, undefined fields
  * omitted, and bytes in hex regardless of array type.
  */
-import type { ErrorCode } from '../errors/codes-and-http-statuses.js';
-import { codeOf, messageOf } from '../errors/thrown.js';
+import type { ErrorCode } from '../errors/codes-and-http-statuses.ts';
+import { codeOf, messageOf } from '../errors/thrown.ts';
 
 /** Characters shown around the first difference. */
 const SHOWN_BEFORE = 80;

@@ -1,11 +1,11 @@
 /** Hints are kept per target, in write order. */
-import type { HintBatch, StoredHintBatch } from '../ports/store.js';
-import { encodePacked } from '../protocol/packed.js';
-import { VERSION_BYTES, writeVersion } from '../record/version.js';
-import { expectEqual, expectTrue } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import type { StoreCase } from './store-engine.js';
-import { frame, groupOf, version } from './test-records.js';
+import type { HintBatch, StoredHintBatch } from '../ports/store.ts';
+import { encodePacked } from '../protocol/packed.ts';
+import { VERSION_BYTES, writeVersion } from '../record/version.ts';
+import { expectEqual, expectTrue } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import type { StoreCase } from './store-engine.ts';
+import { frame, groupOf, version } from './test-records.ts';
 
 export function hintOf(target: string, ...counters: number[]): HintBatch {
   const versions = new Uint8Array(counters.length * VERSION_BYTES);

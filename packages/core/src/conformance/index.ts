@@ -3,7 +3,7 @@
  * their own subpath so that applications do not load them.
  */
 
-export { Seeded } from './seeded.js';
-export { type StoreConformanceOptions, storeConformance } from './store-conformance.js';
-export { expectDigests, framesOf } from './store-digests.js';
-export type { ConformanceCase, StoreDisk, StoreEngine } from './store-engine.js';
+export { Seeded } from './seeded.ts';
+export { type StoreConformanceOptions, storeConformance } from './store-conformance.ts';
+export { expectDigests, framesOf } from './store-digests.ts';
+export type { ConformanceCase, StoreDisk, StoreEngine } from './store-engine.ts';

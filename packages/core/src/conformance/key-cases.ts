@@ -1,16 +1,16 @@
 /** Cases for keyed records: the highest claim (attempt, then version) on a key wins, regardless of arrival order. */
-import { equalBytes } from '../common/bytes.js';
-import { LIMITS } from '../common/limits.js';
-import { packKeyStates } from '../protocol/key-claims.js';
-import { packListingEntries } from '../protocol/listing.js';
-import { itemsOf, packItems } from '../protocol/packed.js';
-import { frameKey, frameVersion } from '../record/record.js';
-import { appendKey, putKey, type RecordKey } from '../record/record-key.js';
-import { expectEqual, expectFields } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { EVERYTHING, UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
-import { bytesOf, counters, entryOf, frame, groupOf, keyedFrame, version } from './test-records.js';
+import { equalBytes } from '../common/bytes.ts';
+import { LIMITS } from '../common/limits.ts';
+import { packKeyStates } from '../protocol/key-claims.ts';
+import { packListingEntries } from '../protocol/listing.ts';
+import { itemsOf, packItems } from '../protocol/packed.ts';
+import { frameKey, frameVersion } from '../record/record.ts';
+import { appendKey, putKey, type RecordKey } from '../record/record-key.ts';
+import { expectEqual, expectFields } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import { EVERYTHING, UNBOUNDED } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
+import { bytesOf, counters, entryOf, frame, groupOf, keyedFrame, version } from './test-records.ts';
 
 const put = (counter: number, key: string) => keyedFrame(version(counter), `v${counter}`, { key });
 const tombstone = (counter: number, key: string) =>

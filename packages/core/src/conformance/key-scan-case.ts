@@ -1,14 +1,14 @@
 /** The case for scanKeys(): between random writes, every page describes exactly the keys that it covers. */
-import { compareBytes } from '../common/bytes.js';
-import { LIMITS } from '../common/limits.js';
-import { isInKeyRange, keyRangeOf } from '../record/key-pages.js';
-import { endsRun, joinDigests, type KeyScan, type KeySpan, RUN_BITS } from '../record/key-scan.js';
-import { putKey, type RecordKey } from '../record/record-key.js';
-import { expectEqual, expectTrue, show, within } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { Seeded } from './seeded.js';
-import type { StoreCase } from './store-engine.js';
-import { keyedFrame, version } from './test-records.js';
+import { compareBytes } from '../common/bytes.ts';
+import { LIMITS } from '../common/limits.ts';
+import { isInKeyRange, keyRangeOf } from '../record/key-pages.ts';
+import { endsRun, joinDigests, type KeyScan, type KeySpan, RUN_BITS } from '../record/key-scan.ts';
+import { putKey, type RecordKey } from '../record/record-key.ts';
+import { expectEqual, expectTrue, show, within } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import { Seeded } from './seeded.ts';
+import type { StoreCase } from './store-engine.ts';
+import { keyedFrame, version } from './test-records.ts';
 
 interface Held {
   readonly key: RecordKey;

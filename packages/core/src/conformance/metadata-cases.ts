@@ -1,13 +1,13 @@
 /** A store's metadata: jobs, the catalog and the recovery marker. */
 
-import type { CatalogEntry } from '../ports/stored/catalog.js';
-import type { Job } from '../ports/stored/repair.js';
-import { newJob } from '../repair/anti-entropy/job-order.js';
-import { jobStarted } from '../repair/anti-entropy/job-states.js';
-import { expectEqual } from './expect.js';
-import { storeCase } from './opened-store.js';
-import type { StoreCase } from './store-engine.js';
-import { version } from './test-records.js';
+import type { CatalogEntry } from '../ports/stored/catalog.ts';
+import type { Job } from '../ports/stored/repair.ts';
+import { newJob } from '../repair/anti-entropy/job-order.ts';
+import { jobStarted } from '../repair/anti-entropy/job-states.ts';
+import { expectEqual } from './expect.ts';
+import { storeCase } from './opened-store.ts';
+import type { StoreCase } from './store-engine.ts';
+import { version } from './test-records.ts';
 
 export const METADATA_CASES: readonly StoreCase[] = [
   storeCase('store: jobs are put, changed and deleted, and survive a restart', async (opened) => {

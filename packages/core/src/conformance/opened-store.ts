@@ -1,9 +1,9 @@
 /** The store of one conformance case. It has its own disk, and is closed and removed when the case ends. */
-import type { ApplyResult, Store } from '../ports/store.js';
-import { expectEqual, within } from './expect.js';
-import { expectDigests, framesOf } from './store-digests.js';
-import type { StoreCase, StoreDisk, StoreEngine } from './store-engine.js';
-import { bytesOf, groupOf, tagOfFrame } from './test-records.js';
+import type { ApplyResult, Store } from '../ports/store.ts';
+import { expectEqual, within } from './expect.ts';
+import { expectDigests, framesOf } from './store-digests.ts';
+import type { StoreCase, StoreDisk, StoreEngine } from './store-engine.ts';
+import { bytesOf, groupOf, tagOfFrame } from './test-records.ts';
 
 export class OpenedStore {
   readonly engine: StoreEngine;

@@ -3,16 +3,16 @@
  * the records they deleted are not resurrected from any source.
  */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { frameVersion } from '../record/record.js';
-import { putKey } from '../record/record-key.js';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../record/version.js';
-import { expectEqual, expectFields, expectRejects, show } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { framesOf, UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
-import { counters, frame, groupOf, keyedFrame, version } from './test-records.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { frameVersion } from '../record/record.ts';
+import { putKey } from '../record/record-key.ts';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../record/version.ts';
+import { expectEqual, expectFields, expectRejects, show } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import { framesOf, UNBOUNDED } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
+import { counters, frame, groupOf, keyedFrame, version } from './test-records.ts';
 
 const put = (counter: number, key: string) => keyedFrame(version(counter), `v${counter}`, { key });
 const tombstone = (counter: number, key: string) =>

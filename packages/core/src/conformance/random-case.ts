@@ -3,20 +3,20 @@
  * After each step the store is compared with a model. A failing run is shrunk before it is reported.
  */
 
-import { DIGEST_LAYOUT } from '../digest/layout.js';
-import { messageOf } from '../errors/thrown.js';
-import type { RecordSource } from '../ports/record-source.js';
-import { packListingEntries } from '../protocol/listing.js';
-import { itemsOf } from '../protocol/packed.js';
-import { appendKey, putKey } from '../record/record-key.js';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../record/version.js';
-import { expectEqual, expectFields, show, within } from './expect.js';
-import { type OpenedStore, withStore } from './opened-store.js';
-import { Seeded } from './seeded.js';
-import { UNBOUNDED } from './store-digests.js';
-import type { StoreCase, StoreEngine } from './store-engine.js';
-import { PartitionModel, type Refusal } from './store-model.js';
-import { bytesOf, entryOf, groupOf, type Keyed, keyedFrame, tagOfFrame, version } from './test-records.js';
+import { DIGEST_LAYOUT } from '../digest/layout.ts';
+import { messageOf } from '../errors/thrown.ts';
+import type { RecordSource } from '../ports/record-source.ts';
+import { packListingEntries } from '../protocol/listing.ts';
+import { itemsOf } from '../protocol/packed.ts';
+import { appendKey, putKey } from '../record/record-key.ts';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../record/version.ts';
+import { expectEqual, expectFields, show, within } from './expect.ts';
+import { type OpenedStore, withStore } from './opened-store.ts';
+import { Seeded } from './seeded.ts';
+import { UNBOUNDED } from './store-digests.ts';
+import type { StoreCase, StoreEngine } from './store-engine.ts';
+import { PartitionModel, type Refusal } from './store-model.ts';
+import { bytesOf, entryOf, groupOf, type Keyed, keyedFrame, tagOfFrame, version } from './test-records.ts';
 
 const RUNS = 25;
 const STEPS_MAX = 8;

@@ -1,10 +1,10 @@
 /** Ranges and pages, in both directions and up to their limits, over records from several batches. */
 
-import { LIMITS } from '../common/limits.js';
-import { INDEXED_ROW_BYTES } from '../digest/kernel.js';
-import { allRows, DIGEST_LAYOUT, rowSpan } from '../digest/layout.js';
-import { packListingEntries, type VersionRange } from '../protocol/listing.js';
-import { frameVersion } from '../record/record.js';
+import { LIMITS } from '../common/limits.ts';
+import { INDEXED_ROW_BYTES } from '../digest/kernel.ts';
+import { allRows, DIGEST_LAYOUT, rowSpan } from '../digest/layout.ts';
+import { packListingEntries, type VersionRange } from '../protocol/listing.ts';
+import { frameVersion } from '../record/record.ts';
 import {
   compareVersions,
   formatVersion,
@@ -13,11 +13,11 @@ import {
   type Version,
   versionAfter,
   versionBefore,
-} from '../record/version.js';
-import { expectEqual, expectThrows, within } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { EVERYTHING, UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
+} from '../record/version.ts';
+import { expectEqual, expectThrows, within } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import { EVERYTHING, UNBOUNDED } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
 import {
   byVersion,
   counters,
@@ -27,7 +27,7 @@ import {
   groupOf,
   keyedFrame,
   version,
-} from './test-records.js';
+} from './test-records.ts';
 
 export const RANGE_CASES: readonly StoreCase[] = [
   storeCase('store: a listing has versions and tags, and reports truncation (limit)', async (opened) => {

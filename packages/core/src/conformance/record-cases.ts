@@ -1,12 +1,12 @@
 /** Records: persistence, duplicates and version conflicts. */
-import { allRows } from '../digest/layout.js';
-import { compareTags } from '../protocol/listing.js';
-import { packItems } from '../protocol/packed.js';
-import { expectEqual, expectFields } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
-import { counters, frame, groupOf, keyedFrame, version } from './test-records.js';
+import { allRows } from '../digest/layout.ts';
+import { compareTags } from '../protocol/listing.ts';
+import { packItems } from '../protocol/packed.ts';
+import { expectEqual, expectFields } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
+import { counters, frame, groupOf, keyedFrame, version } from './test-records.ts';
 
 const ORDERS = [
   'lower tag first',

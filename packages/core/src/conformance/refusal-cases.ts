@@ -1,11 +1,11 @@
 /** A rejected call stores nothing. */
-import { LIMITS } from '../common/limits.js';
-import { expectEqual, expectRejects } from './expect.js';
-import { hintOf } from './hint-cases.js';
-import { storeCase } from './opened-store.js';
-import { framesOf } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
-import { frame, groupOf, keyedFrame, version } from './test-records.js';
+import { LIMITS } from '../common/limits.ts';
+import { expectEqual, expectRejects } from './expect.ts';
+import { hintOf } from './hint-cases.ts';
+import { storeCase } from './opened-store.ts';
+import { framesOf } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
+import { frame, groupOf, keyedFrame, version } from './test-records.ts';
 
 const WHOLE = frame(2);
 const KEYED = keyedFrame(version(2), '', { key: 'key' });

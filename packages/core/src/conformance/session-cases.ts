@@ -1,17 +1,17 @@
 /** What anti-entropy sessions need from a store: sketch symbols and item lookups. */
 
-import { LIMITS } from '../common/limits.js';
-import { CELL_BYTES } from '../digest/kernel.js';
-import { DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
-import type { RecordItem } from '../protocol/record-items.js';
-import { frameVersion } from '../record/record.js';
-import { serveItems } from '../repair/anti-entropy/serve-items.js';
-import { type HeldRecords, heldRecords, serveSymbols } from '../repair/anti-entropy/serve-symbols.js';
-import { SketchDecoder } from '../repair/anti-entropy/sketch-decoder.js';
-import { expectEqual } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import type { StoreCase } from './store-engine.js';
-import { counters, countersOf, frame, groupOf, keyedFrame, version } from './test-records.js';
+import { LIMITS } from '../common/limits.ts';
+import { CELL_BYTES } from '../digest/kernel.ts';
+import { DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.ts';
+import type { RecordItem } from '../protocol/record-items.ts';
+import { frameVersion } from '../record/record.ts';
+import { serveItems } from '../repair/anti-entropy/serve-items.ts';
+import { type HeldRecords, heldRecords, serveSymbols } from '../repair/anti-entropy/serve-symbols.ts';
+import { SketchDecoder } from '../repair/anti-entropy/sketch-decoder.ts';
+import { expectEqual } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import type { StoreCase } from './store-engine.ts';
+import { counters, countersOf, frame, groupOf, keyedFrame, version } from './test-records.ts';
 
 const SEGMENT = DIGEST_LAYOUT.segmentSize;
 const SYMBOLS = 40;

@@ -1,19 +1,19 @@
-import { ERASER_CASES } from './eraser-cases.js';
-import { HINT_CASES } from './hint-cases.js';
-import { KEY_CASES } from './key-cases.js';
-import { keyScanCase } from './key-scan-case.js';
-import { METADATA_CASES } from './metadata-cases.js';
-import { PURGE_CASES } from './purge-cases.js';
-import { randomCase } from './random-case.js';
-import { RANGE_CASES } from './range-cases.js';
-import { RECORD_CASES } from './record-cases.js';
-import { REFUSAL_CASES } from './refusal-cases.js';
-import { SESSION_CASES } from './session-cases.js';
-import type { ConformanceCase, StoreEngine } from './store-engine.js';
-import { TAIL_CASES } from './tail-cases.js';
-import { TIME_CASES } from './time-cases.js';
-import { TRIM_CASES } from './trim-cases.js';
-import { TRIMMED_APPEND_CASES } from './trimmed-append-cases.js';
+import { ERASER_CASES } from './eraser-cases.ts';
+import { HINT_CASES } from './hint-cases.ts';
+import { KEY_CASES } from './key-cases.ts';
+import { keyScanCase } from './key-scan-case.ts';
+import { METADATA_CASES } from './metadata-cases.ts';
+import { PURGE_CASES } from './purge-cases.ts';
+import { randomCase } from './random-case.ts';
+import { RANGE_CASES } from './range-cases.ts';
+import { RECORD_CASES } from './record-cases.ts';
+import { REFUSAL_CASES } from './refusal-cases.ts';
+import { SESSION_CASES } from './session-cases.ts';
+import type { ConformanceCase, StoreEngine } from './store-engine.ts';
+import { TAIL_CASES } from './tail-cases.ts';
+import { TIME_CASES } from './time-cases.ts';
+import { TRIM_CASES } from './trim-cases.ts';
+import { TRIMMED_APPEND_CASES } from './trimmed-append-cases.ts';
 
 export interface StoreConformanceOptions {
   /** The seed of the randomised cases, shown in their names. Defaults to 1. */

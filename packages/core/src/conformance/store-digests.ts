@@ -1,14 +1,14 @@
 /** Reads a partition's records and checks its digests against a simple reference computation. */
 
-import { LIMITS } from '../common/limits.js';
-import { INDEXED_ROW_BYTES, ROW_BYTES } from '../digest/kernel.js';
-import { allRows, DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
-import type { Store } from '../ports/store.js';
-import type { VersionRange } from '../protocol/listing.js';
-import { frameVersion } from '../record/record.js';
-import { VERSION_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '../record/version.js';
-import { expectEqual } from './expect.js';
-import { type TagKeys, tagOfFrame } from './test-records.js';
+import { LIMITS } from '../common/limits.ts';
+import { INDEXED_ROW_BYTES, ROW_BYTES } from '../digest/kernel.ts';
+import { allRows, DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.ts';
+import type { Store } from '../ports/store.ts';
+import type { VersionRange } from '../protocol/listing.ts';
+import { frameVersion } from '../record/record.ts';
+import { VERSION_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '../record/version.ts';
+import { expectEqual } from './expect.ts';
+import { type TagKeys, tagOfFrame } from './test-records.ts';
 
 export const EVERYTHING: VersionRange = {
   from: VERSION_LOWEST,

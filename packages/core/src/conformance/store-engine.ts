@@ -1,6 +1,6 @@
 /** The interfaces between a storage engine, the conformance suite and a test runner. */
-import type { DigestKernel } from '../digest/kernel.js';
-import type { Store } from '../ports/store.js';
+import type { DigestKernel } from '../digest/kernel.ts';
+import type { Store } from '../ports/store.ts';
 
 /** The storage engine that `storeConformance()` tests. */
 export interface StoreEngine {

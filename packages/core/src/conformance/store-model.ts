@@ -1,11 +1,11 @@
 /** A record-level model of the storage port, against which the randomised case checks an engine. */
-import type { RecordSource } from '../ports/record-source.js';
-import { compareTags, type VersionRange } from '../protocol/listing.js';
-import { frameKey, frameVersion } from '../record/record.js';
-import { APPEND_NAMESPACE, compareClaims, type KeyClaim, type RecordKey } from '../record/record-key.js';
-import { compareVersions, formatVersion, type Version } from '../record/version.js';
-import { show } from './expect.js';
-import { byVersion } from './test-records.js';
+import type { RecordSource } from '../ports/record-source.ts';
+import { compareTags, type VersionRange } from '../protocol/listing.ts';
+import { frameKey, frameVersion } from '../record/record.ts';
+import { APPEND_NAMESPACE, compareClaims, type KeyClaim, type RecordKey } from '../record/record-key.ts';
+import { compareVersions, formatVersion, type Version } from '../record/version.ts';
+import { show } from './expect.ts';
+import { byVersion } from './test-records.ts';
 
 interface Kept extends KeyClaim {
   readonly frame: Uint8Array;

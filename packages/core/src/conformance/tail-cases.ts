@@ -1,11 +1,11 @@
 /** Reading in arrival order misses nothing across pages, restarts and the engine's background work. */
-import { LIMITS } from '../common/limits.js';
-import type { TailPage, TailRange } from '../ports/store.js';
-import { frameVersion } from '../record/record.js';
-import { expectEqual, expectThrows, expectTrue } from './expect.js';
-import { storeCase } from './opened-store.js';
-import type { StoreCase } from './store-engine.js';
-import { counters, frame, groupOf, keyedFrame, version } from './test-records.js';
+import { LIMITS } from '../common/limits.ts';
+import type { TailPage, TailRange } from '../ports/store.ts';
+import { frameVersion } from '../record/record.ts';
+import { expectEqual, expectThrows, expectTrue } from './expect.ts';
+import { storeCase } from './opened-store.ts';
+import type { StoreCase } from './store-engine.ts';
+import { counters, frame, groupOf, keyedFrame, version } from './test-records.ts';
 
 const WIDE = { recordsMax: 1000, bytesMax: 1_000_000 };
 const [FIRST, SECOND] = [frame(5, 'of b'), frame(6, 'of b too')];

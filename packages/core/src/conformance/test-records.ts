@@ -1,10 +1,10 @@
 /** Test records with hand-picked counters, origins and keys. */
-import { TAG_BYTES } from '../digest/kernel.js';
-import type { ListingEntry } from '../protocol/listing.js';
-import { type PackedGroup, packItems } from '../protocol/packed.js';
-import { encodeFrame, frameVersion, type LogRecord } from '../record/record.js';
-import { compareVersions, originFromBits, type Version } from '../record/version.js';
-import type { StoreEngine } from './store-engine.js';
+import { TAG_BYTES } from '../digest/kernel.ts';
+import type { ListingEntry } from '../protocol/listing.ts';
+import { type PackedGroup, packItems } from '../protocol/packed.ts';
+import { encodeFrame, frameVersion, type LogRecord } from '../record/record.ts';
+import { compareVersions, originFromBits, type Version } from '../record/version.ts';
+import type { StoreEngine } from './store-engine.ts';
 
 export type TagKeys = Pick<StoreEngine, 'kernel' | 'tagKeyOf'>;
 

@@ -1,10 +1,10 @@
 /** Time ranges cover all records of a time window, and few others. */
-import type { IndexRange } from '../digest/layout.js';
-import type { TimeWindow } from '../ports/time-window.js';
-import { expectEqual } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import type { StoreCase } from './store-engine.js';
-import { counters, keyedFrame, version } from './test-records.js';
+import type { IndexRange } from '../digest/layout.ts';
+import type { TimeWindow } from '../ports/time-window.ts';
+import { expectEqual } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import type { StoreCase } from './store-engine.ts';
+import { counters, keyedFrame, version } from './test-records.ts';
 
 const ALL = { from: 0, limit: 100 };
 

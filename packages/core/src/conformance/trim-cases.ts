@@ -1,10 +1,10 @@
 /** Trims: trimmed records vanish immediately and for good. Their space is freed later. */
-import { LIMITS } from '../common/limits.js';
-import { expectEqual, expectFields, expectRejects } from './expect.js';
-import { storeCase } from './opened-store.js';
-import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
-import { counters, countersOf, frame, groupOf, version } from './test-records.js';
+import { LIMITS } from '../common/limits.ts';
+import { expectEqual, expectFields, expectRejects } from './expect.ts';
+import { storeCase } from './opened-store.ts';
+import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
+import { counters, countersOf, frame, groupOf, version } from './test-records.ts';
 
 export const TRIM_CASES: readonly StoreCase[] = [
   storeCase('store: trimmed records stay gone and the head is kept, also across restarts', async (opened) => {

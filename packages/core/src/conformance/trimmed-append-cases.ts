@@ -1,13 +1,13 @@
 /** Retries of trimmed appends: the store remembers the claims on their keys. */
-import { TAG_BYTES } from '../digest/kernel.js';
-import { type AppendClaim, packAppendClaims } from '../protocol/append-claims.js';
-import type { KeyState } from '../protocol/key-claims.js';
-import { appendKey } from '../record/record-key.js';
-import { expectEqual, expectFields, expectRejects } from './expect.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
-import { frame, keyedFrame, version } from './test-records.js';
+import { TAG_BYTES } from '../digest/kernel.ts';
+import { type AppendClaim, packAppendClaims } from '../protocol/append-claims.ts';
+import type { KeyState } from '../protocol/key-claims.ts';
+import { appendKey } from '../record/record-key.ts';
+import { expectEqual, expectFields, expectRejects } from './expect.ts';
+import { type OpenedStore, storeCase } from './opened-store.ts';
+import { UNBOUNDED } from './store-digests.ts';
+import type { StoreCase } from './store-engine.ts';
+import { frame, keyedFrame, version } from './test-records.ts';
 
 /** An append ID that sorts by `last`. */
 const idOf = (last: number) => new Uint8Array(16).fill(last, 15);

@@ -1,8 +1,8 @@
 /** The wire format of digest rows. */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.ts';
 
 /** Encodes ascending rows, each after its little-endian u64 index. Throws TOO_LARGE above LIMITS.rowsMax. */
 export function packIndexedRows(rows: ReadonlyMap<number, Uint8Array>): Uint8Array {

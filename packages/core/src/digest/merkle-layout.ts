@@ -7,8 +7,8 @@
  * Merkle segments, the smallest with which the leaves reach the partition's head. Two trees are
  * comparable when they were built to reach the same counter.
  */
-import { MendlogError } from '../errors/mendlog-error.js';
-import { DIGEST_LAYOUT } from './layout.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { DIGEST_LAYOUT } from './layout.ts';
 
 export interface MerkleOptions {
   readonly depth: number;

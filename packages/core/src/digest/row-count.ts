@@ -1,5 +1,5 @@
 /** The record count in a row: its last eight bytes, little-endian. */
-import { ROW_BYTES } from './kernel.js';
+import { ROW_BYTES } from './kernel.ts';
 
 export function rowCount(row: Uint8Array): number {
   let count = 0;

@@ -1,4 +1,4 @@
-import { MendlogError } from './mendlog-error.js';
+import { MendlogError } from './mendlog-error.ts';
 
 /**
  * Checks an invariant of a state machine, also in production. A violation is a bug in Mendlog, and throws INTERNAL. That

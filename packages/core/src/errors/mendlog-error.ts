@@ -1,6 +1,6 @@
 /** The one error class that Mendlog throws, and its wire form. */
-import { ERROR_CODES, type ErrorCode } from './codes-and-http-statuses.js';
-import { causeOf, messageOf } from './thrown.js';
+import { ERROR_CODES, type ErrorCode } from './codes-and-http-statuses.ts';
+import { causeOf, messageOf } from './thrown.ts';
 
 /** JSON-safe context for an error, such as the missing replicas or the limit that was exceeded. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean | readonly string[]>>;

@@ -1,5 +1,5 @@
 /** The errors with which tails and consumers end, instead of passing records that are gone. */
-import { MendlogError } from './mendlog-error.js';
+import { MendlogError } from './mendlog-error.ts';
 
 /** Counters whose records a tail may have missed. */
 export interface TailGap {

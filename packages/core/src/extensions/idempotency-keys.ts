@@ -1,8 +1,8 @@
 /** The keys that applications give to appends, and where and how long the cluster remembers them. */
-import { MendlogError } from '../errors/mendlog-error.js';
-import type { Retention } from '../ports/stored/catalog.js';
-import type { WriteOutcome } from '../quorum/writes/write-request.js';
-import { formatVersion } from '../record/version.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import type { Retention } from '../ports/stored/catalog.ts';
+import type { WriteOutcome } from '../quorum/writes/write-request.ts';
+import { formatVersion } from '../record/version.ts';
 
 export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
 /** The default of the setting `retention.idempotencyKeysMs`. */

@@ -1,26 +1,26 @@
 /** `@mendlog/core/extensions`: retention, consumers, idempotency keys and conditional writes. */
 
-export type { Retention, RetentionRule, RuleLimits } from '../ports/stored/catalog.js';
+export type { Retention, RetentionRule, RuleLimits } from '../ports/stored/catalog.ts';
 export {
   type AtomicDrafts,
   type AtomicWrite,
   atomicDrafts,
   conditionsOf,
-} from './conditional-writes/atomic-writes.js';
-export { BatchEvaluation, type SerialOutcome } from './conditional-writes/batch-evaluation.js';
+} from './conditional-writes/atomic-writes.ts';
+export { BatchEvaluation, type SerialOutcome } from './conditional-writes/batch-evaluation.ts';
 export {
   type BatchState,
   decodeBatchState,
   emptyBatch,
   encodeBatchState,
   headAfter,
-} from './conditional-writes/batch-state.js';
+} from './conditional-writes/batch-state.ts';
 export {
   expectedHeadOf,
   expectedOf,
   type HeadCondition,
   type KeyConditions,
-} from './conditional-writes/condition-options.js';
+} from './conditional-writes/condition-options.ts';
 export {
   bytesInBatch,
   type ConditionalWrite,
@@ -32,12 +32,12 @@ export {
   KEY_STATE_BYTES_MAX,
   type KeyCondition,
   SERIAL_BATCH_BYTES_MAX,
-} from './conditional-writes/conditional-write.js';
-export { hasHad, IMPORTED_ORIGIN, originsAbove } from './conditional-writes/counter-origins.js';
-export { importBatches } from './conditional-writes/import-batches.js';
-export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.js';
-export { slotPositionOf, type WithKey } from './conditional-writes/modify-keys.js';
-export { isAheadOf, resumedState } from './conditional-writes/resumed-state.js';
+} from './conditional-writes/conditional-write.ts';
+export { hasHad, IMPORTED_ORIGIN, originsAbove } from './conditional-writes/counter-origins.ts';
+export { importBatches } from './conditional-writes/import-batches.ts';
+export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.ts';
+export { slotPositionOf, type WithKey } from './conditional-writes/modify-keys.ts';
+export { isAheadOf, resumedState } from './conditional-writes/resumed-state.ts';
 export {
   type DraftKey,
   draftKeysOf,
@@ -46,8 +46,8 @@ export {
   keyStateOf,
   keysToRead,
   type SerialRequest,
-} from './conditional-writes/serial-request.js';
-export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
+} from './conditional-writes/serial-request.ts';
+export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.ts';
 export {
   isLimitReached,
   LIMIT_WARNING_SHARE,
@@ -56,7 +56,7 @@ export {
   limitError,
   limitWarnings,
   mergeLimitWarnings,
-} from './consumers/consumer-limits.js';
+} from './consumers/consumer-limits.ts';
 export {
   CONSUMER_NAME_PATTERN,
   CONSUMER_NAME_RULE,
@@ -67,9 +67,9 @@ export {
   importedUntilKey,
   RECEIPT_PREFIX,
   RESTRICTION_PREFIX,
-} from './consumers/consumer-names.js';
-export { type Handled, handledRecords } from './consumers/handled-records.js';
-export { type LeaseVote, type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.js';
+} from './consumers/consumer-names.ts';
+export { type Handled, handledRecords } from './consumers/handled-records.ts';
+export { type LeaseVote, type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.ts';
 export {
   BATCH_PREFIX,
   type BatchedKey,
@@ -84,7 +84,7 @@ export {
   type SendingKey,
   type StoredKey,
   sendingKeyOf,
-} from './idempotency-keys.js';
+} from './idempotency-keys.ts';
 export {
   BALLOTS_NAMES,
   BALLOTS_PARTITION,
@@ -95,12 +95,12 @@ export {
   holdsUsedKeys,
   isInternalPartition,
   usedKeysOf,
-} from './internal-partitions.js';
-export { type ExpirySources, expiryOf } from './key-expiry.js';
-export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
-export { areRulesHidden, type LimitPatch, limitChangeOf } from './retention/limit-change.js';
-export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
-export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.js';
-export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.js';
-export { changedRules, hasLimits, RULES_ENTRY, ruleFor, rulesText } from './retention/rules.js';
-export { type Slice, slicesOf, storedBytesIn } from './retention/usage-slices.js';
+} from './internal-partitions.ts';
+export { type ExpirySources, expiryOf } from './key-expiry.ts';
+export { countTombstones, lastTombstone } from './retention/count-tombstones.ts';
+export { areRulesHidden, type LimitPatch, limitChangeOf } from './retention/limit-change.ts';
+export { RetentionPass, type RetentionStep } from './retention/retention-pass.ts';
+export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.ts';
+export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.ts';
+export { changedRules, hasLimits, RULES_ENTRY, ruleFor, rulesText } from './retention/rules.ts';
+export { type Slice, slicesOf, storedBytesIn } from './retention/usage-slices.ts';

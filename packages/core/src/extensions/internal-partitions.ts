@@ -1,8 +1,8 @@
 /** The cluster's own partitions. They are replicated like any partition, but are not listed, and tokens cannot reach them. */
-import { MendlogError } from '../errors/mendlog-error.js';
-import { companionOf, isSerialPartition, placedAs } from '../record/partition-name.js';
-import { CONSUMERS_PARTITION } from './consumers/consumer-names.js';
-import { IDEMPOTENCY_PARTITION } from './idempotency-keys.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { companionOf, isSerialPartition, placedAs } from '../record/partition-name.ts';
+import { CONSUMERS_PARTITION } from './consumers/consumer-names.ts';
+import { IDEMPOTENCY_PARTITION } from './idempotency-keys.ts';
 
 /** Holds the registers of all serial partitions in store format 14, and until all nodes of a cluster have left that. */
 export const BALLOTS_PARTITION = '__mendlog.ballots';

@@ -2,9 +2,9 @@
  * A key that is older than its partition's `maxAgeMs` is absent at once, although retention trims its record later.
  * Retention rules never remove a live key, so they expire none.
  */
-import type { PartitionOptions } from '../ports/stored/catalog.js';
-import { frameAppendKeyAt, frameHasKey, frameIsTombstone, frameTimeMs } from '../record/record.js';
-import { isInternalPartition } from './internal-partitions.js';
+import type { PartitionOptions } from '../ports/stored/catalog.ts';
+import { frameAppendKeyAt, frameHasKey, frameIsTombstone, frameTimeMs } from '../record/record.ts';
+import { isInternalPartition } from './internal-partitions.ts';
 
 export interface ExpirySources {
   readonly catalog: { optionsOf(partition: string): PartitionOptions };

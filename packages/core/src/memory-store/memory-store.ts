@@ -5,14 +5,14 @@
  * Digests are recomputed from the records on every request. Writes and trims take effect immediately.
  */
 
-import { compareBytes } from '../common/bytes.js';
-import { packIndexedRows } from '../digest/indexed-rows.js';
-import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
-import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../digest/layout.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { checkCursor } from '../ports/arrival-cursor.js';
-import { ArrivalListeners } from '../ports/arrival-listeners.js';
-import type { RecordSource } from '../ports/record-source.js';
+import { compareBytes } from '../common/bytes.ts';
+import { packIndexedRows } from '../digest/indexed-rows.ts';
+import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.ts';
+import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../digest/layout.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { checkCursor } from '../ports/arrival-cursor.ts';
+import { ArrivalListeners } from '../ports/arrival-listeners.ts';
+import type { RecordSource } from '../ports/record-source.ts';
 import type {
   ApplyResult,
   ArrivalCursor,
@@ -29,25 +29,25 @@ import type {
   TailRecord,
   TimeRanges,
   TombstoneTotals,
-} from '../ports/store.js';
-import type { PartitionHandover } from '../ports/store-extensions.js';
-import type { CatalogSlot } from '../ports/stored/catalog.js';
-import type { VoteNote } from '../ports/stored/recovery.js';
-import type { Job } from '../ports/stored/repair.js';
-import type { TimeWindow } from '../ports/time-window.js';
-import { packAppendClaims, unpackAppendClaims } from '../protocol/append-claims.js';
-import { type KeyState, packKeyStates } from '../protocol/key-claims.js';
-import { compareTags, type Listing, packListingEntries, type VersionRange } from '../protocol/listing.js';
-import { itemsOf, type PackedGroup } from '../protocol/packed.js';
-import { checkCounterJump } from '../record/counter-jump.js';
-import { keylessVictimOf, versionKey } from '../record/eraser.js';
-import { isInKeyRange, type KeyRange } from '../record/key-pages.js';
-import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
-import { decodeFrame, ERASER_ATTEMPT, frameKey, frameVersion } from '../record/record.js';
-import { APPEND_NAMESPACE, appendKey, compareClaims, type RecordKey } from '../record/record-key.js';
-import { compareVersions, formatVersion, type RecordId, type Version } from '../record/version.js';
-import { scanKeyedRecords } from './scan-keyed-records.js';
-import { TrimmedAppends } from './trimmed-appends.js';
+} from '../ports/store.ts';
+import type { PartitionHandover } from '../ports/store-extensions.ts';
+import type { CatalogSlot } from '../ports/stored/catalog.ts';
+import type { VoteNote } from '../ports/stored/recovery.ts';
+import type { Job } from '../ports/stored/repair.ts';
+import type { TimeWindow } from '../ports/time-window.ts';
+import { packAppendClaims, unpackAppendClaims } from '../protocol/append-claims.ts';
+import { type KeyState, packKeyStates } from '../protocol/key-claims.ts';
+import { compareTags, type Listing, packListingEntries, type VersionRange } from '../protocol/listing.ts';
+import { itemsOf, type PackedGroup } from '../protocol/packed.ts';
+import { checkCounterJump } from '../record/counter-jump.ts';
+import { keylessVictimOf, versionKey } from '../record/eraser.ts';
+import { isInKeyRange, type KeyRange } from '../record/key-pages.ts';
+import type { KeyScan, KeyScanPage } from '../record/key-scan.ts';
+import { decodeFrame, ERASER_ATTEMPT, frameKey, frameVersion } from '../record/record.ts';
+import { APPEND_NAMESPACE, appendKey, compareClaims, type RecordKey } from '../record/record-key.ts';
+import { compareVersions, formatVersion, type RecordId, type Version } from '../record/version.ts';
+import { scanKeyedRecords } from './scan-keyed-records.ts';
+import { TrimmedAppends } from './trimmed-appends.ts';
 
 export interface MemoryStoreOptions {
   readonly storeId: string;

@@ -1,17 +1,17 @@
 /** The reference implementation of Store.scanKeys(). It puts every tombstone in a run, and ends a page only when it is full. */
 
-import { compareBytes } from '../common/bytes.js';
-import { LIMITS } from '../common/limits.js';
-import { isInKeyRange } from '../record/key-pages.js';
+import { compareBytes } from '../common/bytes.ts';
+import { LIMITS } from '../common/limits.ts';
+import { isInKeyRange } from '../record/key-pages.ts';
 import {
   endsRun,
   joinDigests,
   type KeyScan,
   type KeyScanPage,
   type TombstoneRun,
-} from '../record/key-scan.js';
-import { frameKey } from '../record/record.js';
-import type { RecordKey } from '../record/record-key.js';
+} from '../record/key-scan.ts';
+import { frameKey } from '../record/record.ts';
+import type { RecordKey } from '../record/record-key.ts';
 
 interface ScannedRecord {
   readonly frame: Uint8Array;

@@ -3,10 +3,10 @@
  * usually the oldest, are forgotten first. Retried appends are kept separately and for longer, because a
  * replica that was down may hold an earlier attempt.
  */
-import { LIMITS } from '../common/limits.js';
-import { findAppendClaim, mergeAppendClaims, packAppendClaims } from '../protocol/append-claims.js';
-import { APPEND_NAMESPACE, compareClaims, type KeyClaim } from '../record/record-key.js';
-import { VERSION_LOWEST } from '../record/version.js';
+import { LIMITS } from '../common/limits.ts';
+import { findAppendClaim, mergeAppendClaims, packAppendClaims } from '../protocol/append-claims.ts';
+import { APPEND_NAMESPACE, compareClaims, type KeyClaim } from '../record/record-key.ts';
+import { VERSION_LOWEST } from '../record/version.ts';
 
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
 

@@ -1,5 +1,5 @@
-import { MendlogError } from '../errors/mendlog-error.js';
-import type { ArrivalCursor } from './store.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import type { ArrivalCursor } from './store.ts';
 
 /** Throws BAD_REQUEST for another store's cursor: each store numbers its own arrivals. */
 export function checkCursor(storeId: string, cursor: ArrivalCursor | undefined): void {

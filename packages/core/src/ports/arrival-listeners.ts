@@ -1,8 +1,8 @@
 /** A bounded set of listeners, notified of each commit that adds records to a store. */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import type { Arrived } from './store.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import type { Arrived } from './store.ts';
 
 export class ArrivalListeners {
   // Wrapped in objects so that one function can be registered twice.

@@ -3,11 +3,11 @@
  * need to know which engine it runs on.
  */
 
-import { MendlogError } from '../errors/mendlog-error.js';
-import { frameCounter, frameIsEraser } from '../record/record.js';
-import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../record/version.js';
-import type { Store } from './store.js';
-import type { EraserPage, PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { frameCounter, frameIsEraser } from '../record/record.ts';
+import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../record/version.ts';
+import type { Store } from './store.ts';
+import type { EraserPage, PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.ts';
 
 /** The optional members that have no default: without them, the caller uses a different algorithm. */
 type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'scanKeys' | 'shipping';

@@ -1,7 +1,7 @@
 /** Lists the corrupt records of any storage engine in one form. */
-import { formatVersion } from '../record/version.js';
-import type { Store } from './store.js';
-import type { DamagedBlock } from './store-extensions.js';
+import { formatVersion } from '../record/version.ts';
+import type { Store } from './store.ts';
+import type { DamagedBlock } from './store-extensions.ts';
 
 /**
  * Returns the store's corrupt records, grouped by block. If the engine does not track blocks, each record counts as a

@@ -1,5 +1,5 @@
 /** A store's identity and lineage, with which a node detects a rolled-back directory or one from another cluster. */
-import type { ClusterIdentity, SeenPositions, StorePosition } from './stored/recovery.js';
+import type { ClusterIdentity, SeenPositions, StorePosition } from './stored/recovery.ts';
 
 export interface Lineage {
   readonly storeId: string;

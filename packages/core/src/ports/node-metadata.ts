@@ -1,7 +1,7 @@
 /** Metadata that a node persists for itself. It is not replicated, and not part of the Store interface. */
 
-import type { EpochBallots, KnownLayout, Membership } from './stored/membership.js';
-import type { TokenEntry } from './stored/tokens.js';
+import type { EpochBallots, KnownLayout, Membership } from './stored/membership.ts';
+import type { TokenEntry } from './stored/tokens.ts';
 
 /** A node's epoch, and its acceptor state for the next. */
 export interface MembershipNote extends EpochBallots {

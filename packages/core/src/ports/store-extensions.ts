@@ -1,10 +1,10 @@
 /** Optional parts of the storage port. They enable scrubbing, divergence detection and membership changes. */
 
-import type { IndexRange } from '../digest/layout.js';
-import type { PackedGroup } from '../protocol/packed.js';
-import type { RecordKey } from '../record/record-key.js';
-import type { Version } from '../record/version.js';
-import type { RecordSource } from './record-source.js';
+import type { IndexRange } from '../digest/layout.ts';
+import type { PackedGroup } from '../protocol/packed.ts';
+import type { RecordKey } from '../record/record-key.ts';
+import type { Version } from '../record/version.ts';
+import type { RecordSource } from './record-source.ts';
 
 /**
  * Stands in for a record of which no replica has an intact copy. It has the record's version, key and hash

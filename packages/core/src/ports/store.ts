@@ -5,16 +5,16 @@
  * survives a power failure. Every engine must pass the suite in `@mendlog/core/conformance`.
  */
 
-import type { IndexRange } from '../digest/layout.js';
-import type { KeyState } from '../protocol/key-claims.js';
-import type { Listing, VersionRange } from '../protocol/listing.js';
-import type { PackedGroup } from '../protocol/packed.js';
-import type { KeyRange } from '../record/key-pages.js';
-import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
-import type { RecordKey } from '../record/record-key.js';
-import type { RecordId, Version } from '../record/version.js';
-import type { RecordSource } from './record-source.js';
-import type { RequiredTokens } from './required-tokens.js';
+import type { IndexRange } from '../digest/layout.ts';
+import type { KeyState } from '../protocol/key-claims.ts';
+import type { Listing, VersionRange } from '../protocol/listing.ts';
+import type { PackedGroup } from '../protocol/packed.ts';
+import type { KeyRange } from '../record/key-pages.ts';
+import type { KeyScan, KeyScanPage } from '../record/key-scan.ts';
+import type { RecordKey } from '../record/record-key.ts';
+import type { RecordId, Version } from '../record/version.ts';
+import type { RecordSource } from './record-source.ts';
+import type { RequiredTokens } from './required-tokens.ts';
 import type {
   BlockShipping,
   ChangeTracking,
@@ -25,11 +25,11 @@ import type {
   StoreIntegrity,
   StoreUsage,
   WipeProgress,
-} from './store-extensions.js';
-import type { CatalogSlot } from './stored/catalog.js';
-import type { VoteNote } from './stored/recovery.js';
-import type { HintState, Job } from './stored/repair.js';
-import type { TimeWindow } from './time-window.js';
+} from './store-extensions.ts';
+import type { CatalogSlot } from './stored/catalog.ts';
+import type { VoteNote } from './stored/recovery.ts';
+import type { HintState, Job } from './stored/repair.ts';
+import type { TimeWindow } from './time-window.ts';
 
 export interface PartitionSummary {
   readonly partition: string;

@@ -5,11 +5,11 @@
  *   per claim 33 bytes, ascending by key, each key once: append key 16 | attempt u8 | version 16
  */
 
-import { compareBytes, equalBytes } from '../common/bytes.js';
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record/record-key.js';
-import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.js';
+import { compareBytes, equalBytes } from '../common/bytes.ts';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record/record-key.ts';
+import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.ts';
 
 export interface AppendClaim extends KeyClaim {
   /** The append key, without its namespace. */

@@ -6,11 +6,11 @@
  * "Absent" counts toward a quorum. "Unknown" (the key's record is corrupt) and "no vote" (the replica is
  * recovering and may lack acknowledged writes) do not.
  */
-import { TAG_BYTES } from '../digest/kernel.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { compareClaims, type KeyClaim } from '../record/record-key.js';
-import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.js';
-import { compareTags } from './listing.js';
+import { TAG_BYTES } from '../digest/kernel.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { compareClaims, type KeyClaim } from '../record/record-key.ts';
+import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.ts';
+import { compareTags } from './listing.ts';
 
 /** Offsets of the version and the record hash in an encoded key state. */
 const CLAIM_VERSION_AT = 2;

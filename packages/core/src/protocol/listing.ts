@@ -8,10 +8,10 @@
  * includes the trim watermark, because records at or below that were discarded rather than missed.
  */
 
-import { LIMITS } from '../common/limits.js';
-import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
-import type { IndexRange } from '../digest/layout.js';
-import { MendlogError } from '../errors/mendlog-error.js';
+import { LIMITS } from '../common/limits.ts';
+import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.ts';
+import type { IndexRange } from '../digest/layout.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
 import {
   compareVersions,
   ORIGIN_HIGHEST,
@@ -21,8 +21,8 @@ import {
   type Version,
   versionAfter,
   writeVersion,
-} from '../record/version.js';
-import { packItems } from './packed.js';
+} from '../record/version.ts';
+import { packItems } from './packed.ts';
 
 export const LISTING_ENTRY_BYTES = VERSION_BYTES + TAG_BYTES;
 

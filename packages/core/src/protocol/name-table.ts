@@ -4,7 +4,7 @@
  *
  * It is a fixed-size, direct-mapped cache: a new name evicts the one in its slot.
  */
-import { checkPartitionName } from '../record/partition-name.js';
+import { checkPartitionName } from '../record/partition-name.ts';
 
 const SLOTS = 8192;
 

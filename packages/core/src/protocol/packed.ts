@@ -7,10 +7,10 @@
  * views without copying. Appends, replication, fetches and pages all use this format.
  */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { type Draft, draftBytes, writeDraft, writeDraftFloor } from '../record/record.js';
-import { NameTable } from './name-table.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { type Draft, draftBytes, writeDraft, writeDraftFloor } from '../record/record.ts';
+import { NameTable } from './name-table.ts';
 
 /** The items of one partition: item i ends at `ends[i]` of `bytes`. */
 export interface PackedGroup {

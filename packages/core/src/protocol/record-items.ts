@@ -5,9 +5,9 @@
  *   per item 16 bytes: counter (8, big-endian) | tag prefix (8)
  */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { readCounter } from '../record/version.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { readCounter } from '../record/version.ts';
 
 export interface RecordItem {
   readonly counter: number;

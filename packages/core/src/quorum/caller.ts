@@ -2,7 +2,7 @@
  * The party waiting for a response. Abandoned requests are not started, because under overload they would
  * starve the others (Dean and Barroso, "The Tail at Scale", CACM 2013).
  */
-import { MendlogError } from '../errors/mendlog-error.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
 
 export interface Caller {
   /**

@@ -5,9 +5,9 @@
  * ANY is for writes only. It needs one replica or, if none is reachable, a hint on the coordinator.
  */
 
-import { MendlogError } from '../errors/mendlog-error.js';
-import { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.js';
-import { quorumOf, type ReplicaSet } from './replica-set.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.ts';
+import { quorumOf, type ReplicaSet } from './replica-set.ts';
 
 /** A named level, or the number of replicas needed for reads (`r`) and writes (`w`). */
 export type Level = ConsistencyLevel | { readonly r: number; readonly w: number };

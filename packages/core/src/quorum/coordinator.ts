@@ -1,22 +1,22 @@
 /** Coordinates a node's writes and key reads, and combines them to deduplicate retried appends. */
 
-import { BufferViews } from '../common/buffer-views.js';
-import { toMendlogError } from '../errors/mendlog-error.js';
-import type { PackedGroup } from '../protocol/packed.js';
-import { isSerialPartition } from '../record/partition-name.js';
-import { KeyReadCoordinator } from './key-reads/key-read-coordinator.js';
-import type { KeyReadPorts } from './key-reads/key-read-ports.js';
+import { BufferViews } from '../common/buffer-views.ts';
+import { toMendlogError } from '../errors/mendlog-error.ts';
+import type { PackedGroup } from '../protocol/packed.ts';
+import { isSerialPartition } from '../record/partition-name.ts';
+import { KeyReadCoordinator } from './key-reads/key-read-coordinator.ts';
+import type { KeyReadPorts } from './key-reads/key-read-ports.ts';
 import {
   AppendDeduplication,
   missingAppends,
   type RetriedGroup,
   retriedGroup,
-} from './writes/append-deduplication.js';
-import { joinGroups } from './writes/join-groups.js';
-import { WriteCoordinator } from './writes/write-coordinator.js';
-import type { WritePorts } from './writes/write-ports.js';
-import type { WriteRequest } from './writes/write-queue.js';
-import { checkDrafts, refusedWrite, type WriteOutcome } from './writes/write-request.js';
+} from './writes/append-deduplication.ts';
+import { joinGroups } from './writes/join-groups.ts';
+import { WriteCoordinator } from './writes/write-coordinator.ts';
+import type { WritePorts } from './writes/write-ports.ts';
+import type { WriteRequest } from './writes/write-queue.ts';
+import { checkDrafts, refusedWrite, type WriteOutcome } from './writes/write-request.ts';
 
 export class Coordinator {
   readonly writes: WriteCoordinator;

@@ -1,8 +1,8 @@
 /** `@mendlog/core/quorum`: consistency levels, and the coordination of writes and reads. */
 
-export { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.js';
-export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
-export { canFailOver, isRepeatableWrite } from './can-fail-over.js';
+export { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.ts';
+export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.ts';
+export { canFailOver, isRepeatableWrite } from './can-fail-over.ts';
 export {
   acknowledgementsNeeded,
   type Level,
@@ -11,28 +11,28 @@ export {
   responsesNeeded,
   WRITE_LEVELS,
   type WriteLevel,
-} from './consistency-levels.js';
-export { Coordinator } from './coordinator.js';
-export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.js';
-export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.js';
-export { failureOf } from './key-reads/key-read-queue.js';
-export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.js';
-export { packKeyQueries } from './key-reads/pack-key-queries.js';
-export { mergeListings } from './range-reads/merge-listings.js';
+} from './consistency-levels.ts';
+export { Coordinator } from './coordinator.ts';
+export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.ts';
+export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.ts';
+export { failureOf } from './key-reads/key-read-queue.ts';
+export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.ts';
+export { packKeyQueries } from './key-reads/pack-key-queries.ts';
+export { mergeListings } from './range-reads/merge-listings.ts';
 export type {
   FramesResponse,
   RangeDigest,
   RangePage,
   RangeRequest,
   RangeResponse,
-} from './range-reads/range-messages.js';
-export { RangeReadCoordinator } from './range-reads/range-read-coordinator.js';
-export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.js';
-export type { RangeReadResult } from './range-reads/range-read-state.js';
-export { cutPage, type RangeOutcome } from './range-reads/range-task.js';
-export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.js';
-export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.js';
-export { jointSet, type ReplicaSet } from './replica-set.js';
+} from './range-reads/range-messages.ts';
+export { RangeReadCoordinator } from './range-reads/range-read-coordinator.ts';
+export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.ts';
+export type { RangeReadResult } from './range-reads/range-read-state.ts';
+export { cutPage, type RangeOutcome } from './range-reads/range-task.ts';
+export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.ts';
+export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.ts';
+export { jointSet, type ReplicaSet } from './replica-set.ts';
 export {
   type AppendBudget,
   type AppendSend,
@@ -43,19 +43,19 @@ export {
   isOutcomeUnknown,
   mayHaveStored,
   requestedDelayMs,
-} from './writes/append-retry-rule.js';
-export { CounterAdvanceLimit } from './writes/counter-advance-limit.js';
-export { NO_VOTE } from './writes/counter-round.js';
-export { headInRefusal } from './writes/head-limit.js';
-export { type RetryPolicy, sendWithRetries } from './writes/send-with-retries.js';
-export { isOutOfTurn, TURN_MAX } from './writes/turns.js';
-export type { WritePorts } from './writes/write-ports.js';
-export { tooFewReplicas } from './writes/write-queue.js';
-export { WriteQuorum } from './writes/write-quorum.js';
+} from './writes/append-retry-rule.ts';
+export { CounterAdvanceLimit } from './writes/counter-advance-limit.ts';
+export { NO_VOTE } from './writes/counter-round.ts';
+export { headInRefusal } from './writes/head-limit.ts';
+export { type RetryPolicy, sendWithRetries } from './writes/send-with-retries.ts';
+export { isOutOfTurn, TURN_MAX } from './writes/turns.ts';
+export type { WritePorts } from './writes/write-ports.ts';
+export { tooFewReplicas } from './writes/write-queue.ts';
+export { WriteQuorum } from './writes/write-quorum.ts';
 export {
   refusedWrite,
   WRITE_ORDERS,
   type WriteOptions,
   type WriteOrder,
   type WriteOutcome,
-} from './writes/write-request.js';
+} from './writes/write-request.ts';

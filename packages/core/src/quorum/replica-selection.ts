@@ -3,8 +3,8 @@
  * are late or are excluded, and picks the next one.
  */
 
-import { type ErrorShape, MendlogError } from '../errors/mendlog-error.js';
-import { codeOf } from '../errors/thrown.js';
+import { type ErrorShape, MendlogError } from '../errors/mendlog-error.ts';
+import { codeOf } from '../errors/thrown.ts';
 
 /**
  * Why a read stops using a replica, and asks another in its place:

@@ -5,8 +5,8 @@
  * that has not responded to any request for a while is silent rather than slow; replacing it does not count
  * against the budget.
  */
-import { RetryBudget } from '../common/retry-budget.js';
-import { ResponseTimes } from './response-times.js';
+import { RetryBudget } from '../common/retry-budget.ts';
+import { ResponseTimes } from './response-times.ts';
 
 /** The delay after which a response is late, until there are enough samples for a percentile. */
 const LATE_FIRST_MS = 50;

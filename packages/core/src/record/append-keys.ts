@@ -5,7 +5,7 @@
  *   time u48 | version u4 | counter u12 | variant u2 | random u62
  */
 
-import { appendKeyOf, type Draft, draftInRun, draftOf } from './record.js';
+import { appendKeyOf, type Draft, draftInRun, draftOf } from './record.ts';
 
 /** The random source and the clock from which keys are made. */
 export interface KeySource {

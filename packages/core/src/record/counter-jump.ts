@@ -1,7 +1,7 @@
 /** Limits how far a counter may jump, so that one bad value cannot exhaust the counter space. */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
 
 /** Throws CLOCK_JUMP if the counter is implausibly far ahead of the head. */
 export function checkCounterJump(head: number, counter: number): void {

@@ -2,7 +2,7 @@
  * Makes a scan of a whole partition yield each key exactly once. An overwrite moves a key to the end of the log, so a
  * forward scan would meet it again, and a reverse scan would miss it.
  */
-import { MendlogError, toMendlogError } from '../errors/mendlog-error.js';
+import { MendlogError, toMendlogError } from '../errors/mendlog-error.ts';
 
 /** The most memory that one scan, listing or export uses for keys. */
 export const HELD_KEYS_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** A set of erasers (records that erase another record), which recognizes their victims outside their partition. */
-import { eraserOf, type TimedErasedRecord, victimOf } from './eraser.js';
-import { decodeFrame, frameHasKey, frameIsEraser } from './record.js';
+import { eraserOf, type TimedErasedRecord, victimOf } from './eraser.ts';
+import { decodeFrame, frameHasKey, frameIsEraser } from './record.ts';
 
 export class EraserSet {
   /** Two names for each victim: its append key, and its version, with its write time if that is known. */

@@ -7,9 +7,9 @@
  * victim's, so it is never trimmed first, and it is never purged. Its value is the victim's version and write time.
  * Readers do not see erasers.
  */
-import { MendlogError } from '../errors/mendlog-error.js';
-import { decodeFrame, ERASER_ATTEMPT, frameAppendKeyAt, frameIsEraser, type LogRecord } from './record.js';
-import { formatVersion, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { decodeFrame, ERASER_ATTEMPT, frameAppendKeyAt, frameIsEraser, type LogRecord } from './record.ts';
+import { formatVersion, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.ts';
 
 /** An eraser before it has a version. */
 export type Eraser = Required<Pick<LogRecord, 'value' | 'append' | 'eraser'>>;

@@ -6,10 +6,10 @@
  * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
  * timestamp. Otherwise the current value is kept.
  */
-import { equalBytes } from '../common/bytes.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import type { LogRecord } from './record.js';
-import { compareVersions, formatVersion, type Version } from './version.js';
+import { equalBytes } from '../common/bytes.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import type { LogRecord } from './record.ts';
+import { compareVersions, formatVersion, type Version } from './version.ts';
 
 /**
  * The maximum number of writers (version origins) remembered. Each node restart creates a new one. Writers beyond this

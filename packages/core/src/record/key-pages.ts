@@ -1,6 +1,6 @@
 /** Pages of a partition's put keys, in bytewise order. */
-import { compareBytes } from '../common/bytes.js';
-import { PUT_NAMESPACE, putKey, type RecordKey } from './record-key.js';
+import { compareBytes } from '../common/bytes.ts';
+import { PUT_NAMESPACE, putKey, type RecordKey } from './record-key.ts';
 
 export interface KeyRange {
   /** An encoded put key, or the namespace alone for all keys. */

@@ -2,8 +2,8 @@
  * A key scan lists put keys, and stands in for each run of deleted ones with a digest of their tombstones. A tombstone's
  * hash decides whether a run ends with it, so replicas cut their runs alike, except around the keys where they differ.
  */
-import type { KeyRange } from './key-pages.js';
-import type { RecordKey } from './record-key.js';
+import type { KeyRange } from './key-pages.ts';
+import type { RecordKey } from './record-key.ts';
 
 /** The keys from `first` to `last`, both included. */
 export interface KeySpan {

@@ -1,5 +1,5 @@
 /** Validates partition names. They appear in URLs, file names and metrics, so their alphabet is conservative. */
-import { MendlogError } from '../errors/mendlog-error.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
 
 const SERIAL = '@serial';
 const COMPANION = /^__mendlog\.(?:ballots|idempotency)\.([A-Za-z0-9._-]{1,193})$/;

@@ -8,9 +8,9 @@
  * namespace byte followed by the key's bytes, so keys sort bytewise.
  */
 
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
-import { compareVersions, type Version } from './version.js';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
+import { compareVersions, type Version } from './version.ts';
 
 export type RecordKey = Uint8Array;
 

@@ -15,9 +15,9 @@
  * look like a permanent divergence. Decoders reject unknown flags rather than drop their data.
  */
 
-import { BufferViews } from '../common/buffer-views.js';
-import { LIMITS } from '../common/limits.js';
-import { MendlogError } from '../errors/mendlog-error.js';
+import { BufferViews } from '../common/buffer-views.ts';
+import { LIMITS } from '../common/limits.ts';
+import { MendlogError } from '../errors/mendlog-error.ts';
 import {
   APPEND_KEY_BYTES,
   APPEND_NAMESPACE,
@@ -27,8 +27,8 @@ import {
   PUT_NAMESPACE,
   putKey,
   type RecordKey,
-} from './record-key.js';
-import { readCounter, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.js';
+} from './record-key.ts';
+import { readCounter, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.ts';
 
 export interface LogRecord {
   readonly version: Version;

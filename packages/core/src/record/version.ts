@@ -7,7 +7,7 @@
  * In memory and as text an origin is 13 digits of Crockford's base 32, whose alphabet
  * ascends in ASCII: comparing two origins as strings compares the numbers.
  */
-import { MendlogError } from '../errors/mendlog-error.js';
+import { MendlogError } from '../errors/mendlog-error.ts';
 
 export interface Version {
   readonly counter: number;

@@ -6,7 +6,7 @@ export type {
   StorePosition,
   UndoneWindow,
   VoteNote,
-} from '../ports/stored/recovery.js';
+} from '../ports/stored/recovery.ts';
 export {
   type HintState,
   JOB_REASONS,
@@ -15,13 +15,13 @@ export {
   type JobReason,
   type JobStatus,
   type PartitionLife,
-} from '../ports/stored/repair.js';
+} from '../ports/stored/repair.ts';
 export {
   Exchange,
   type ExchangeOutcome,
   type ExchangeStep,
   type MovedPartition,
-} from './anti-entropy/exchange.js';
+} from './anti-entropy/exchange.ts';
 export {
   CANCEL_HOLD_MS,
   HOLD_STATES,
@@ -31,16 +31,16 @@ export {
   PAUSED_PARTITIONS_MAX,
   type PartitionHold,
   wasDropped,
-} from './anti-entropy/job-holds.js';
-export { JobList } from './anti-entropy/job-list.js';
+} from './anti-entropy/job-holds.ts';
+export { JobList } from './anti-entropy/job-list.ts';
 export {
   JobMeter,
   type JobPace,
   missingByRoots,
   missingByRows,
   type ProgressReport,
-} from './anti-entropy/job-meter.js';
-export { newJob, nextJobs } from './anti-entropy/job-order.js';
+} from './anti-entropy/job-meter.ts';
+export { newJob, nextJobs } from './anti-entropy/job-order.ts';
 export {
   isJobDue,
   type JobProgress,
@@ -55,14 +55,14 @@ export {
   jobResumed,
   jobStarted,
   jobStopped,
-} from './anti-entropy/job-states.js';
+} from './anti-entropy/job-states.ts';
 export {
   firstGap,
   missingRanges,
   RANGE_ROWS,
   type StreamedPage,
   streamedPage,
-} from './anti-entropy/missing-ranges.js';
+} from './anti-entropy/missing-ranges.ts';
 export {
   checkSnapshots,
   EMPTY_REPLICA,
@@ -70,9 +70,9 @@ export {
   type PartitionSnapshot,
   partitionSnapshots,
   replicaSummary,
-} from './anti-entropy/partition-snapshots.js';
-export { type ItemsResponse, missingItems, serveItems, unreadItems } from './anti-entropy/serve-items.js';
-export { heldRecords, type SymbolsResponse, serveSymbols } from './anti-entropy/serve-symbols.js';
+} from './anti-entropy/partition-snapshots.ts';
+export { type ItemsResponse, missingItems, serveItems, unreadItems } from './anti-entropy/serve-items.ts';
+export { heldRecords, type SymbolsResponse, serveSymbols } from './anti-entropy/serve-symbols.ts';
 export {
   AntiEntropySession,
   type ReplicaSummary,
@@ -81,22 +81,22 @@ export {
   type SessionOutcome,
   type SessionStep,
   summariesAreEqual,
-} from './anti-entropy/session.js';
-export { SettledHeads } from './anti-entropy/settled-heads.js';
+} from './anti-entropy/session.ts';
+export { SettledHeads } from './anti-entropy/settled-heads.ts';
 export {
   type PurgeDigest,
   type PurgeOutcome,
   type PurgeStep,
   TombstonePurge,
-} from './anti-entropy/tombstone-purge.js';
+} from './anti-entropy/tombstone-purge.ts';
 export {
   type ReplicaVerdict,
   UnverifiedPartitions,
   VERIFIED_MAX,
-} from './anti-entropy/unverified-partitions.js';
-export { HealingRate, type RateOverride } from './copying/healing-rate.js';
-export { missingVersions } from './copying/held-versions.js';
-export { PageSize } from './copying/page-size.js';
+} from './anti-entropy/unverified-partitions.ts';
+export { HealingRate, type RateOverride } from './copying/healing-rate.ts';
+export { missingVersions } from './copying/held-versions.ts';
+export { PageSize } from './copying/page-size.ts';
 export {
   bytesOfGroups,
   firstPage,
@@ -105,9 +105,9 @@ export {
   type PartitionFrame,
   packFrames,
   partitionFrames,
-} from './copying/partition-frames.js';
-export { counterSpan, RangeReservations, type ReservedRanges } from './copying/range-reservations.js';
-export { HINT_POLICY_DEFAULT, type HintPolicy, hintAfterFailure } from './hints/hint-policy.js';
+} from './copying/partition-frames.ts';
+export { counterSpan, RangeReservations, type ReservedRanges } from './copying/range-reservations.ts';
+export { HINT_POLICY_DEFAULT, type HintPolicy, hintAfterFailure } from './hints/hint-policy.ts';
 export {
   carriedBytes,
   checkHint,
@@ -115,9 +115,9 @@ export {
   hintedRecords,
   hintedVersions,
   hintWithout,
-} from './hints/hinted-records.js';
-export { planReplay } from './hints/replay-plan.js';
-export { DOWNTIME_REASONS, withSharedDowntimes } from './history/downtimes.js';
+} from './hints/hinted-records.ts';
+export { planReplay } from './hints/replay-plan.ts';
+export { DOWNTIME_REASONS, withSharedDowntimes } from './history/downtimes.ts';
 export {
   ENTRY_KINDS,
   ENTRY_PARTITIONS_MAX,
@@ -126,20 +126,20 @@ export {
   NOTHING_SHARED,
   type PartitionCount,
   totalOf,
-} from './history/entries.js';
-export { HISTORY_ENTRIES_MAX, HistoryLog, type Observation } from './history/history-log.js';
+} from './history/entries.ts';
+export { HISTORY_ENTRIES_MAX, HistoryLog, type Observation } from './history/history-log.ts';
 export {
   INCIDENT_KINDS,
   INCIDENT_STATUSES,
   type Incident,
   incidentsOf,
   incidentWithin,
-} from './history/incidents.js';
-export { mergeEntries, withDepartures, withOpenOutages } from './history/merge-entries.js';
-export { counted, listed } from './history/phrases.js';
-export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './loss/corrupt-records.js';
-export { judgeMissingWrites, type RecoveredStore, withoutComplete } from './loss/judge-missing-writes.js';
-export { isSharedLoss, withPeerLosses } from './loss/loss-copies.js';
+} from './history/incidents.ts';
+export { mergeEntries, withDepartures, withOpenOutages } from './history/merge-entries.ts';
+export { counted, listed } from './history/phrases.ts';
+export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './loss/corrupt-records.ts';
+export { judgeMissingWrites, type RecoveredStore, withoutComplete } from './loss/judge-missing-writes.ts';
+export { isSharedLoss, withPeerLosses } from './loss/loss-copies.ts';
 export {
   isOpenLoss,
   LOSS_CAUSES,
@@ -151,9 +151,9 @@ export {
   lossEntry,
   type NodeLoss,
   withLossEntry,
-} from './loss/loss-entry.js';
-export { corruptionId, isDescribedBy, isLeftOver } from './loss/loss-ids.js';
-export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.js';
+} from './loss/loss-entry.ts';
+export { corruptionId, isDescribedBy, isLeftOver } from './loss/loss-ids.ts';
+export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.ts';
 export {
   type ClusterRelation,
   clusterRelation,
@@ -162,11 +162,11 @@ export {
   isSameIdentity,
   mergeIdentities,
   UNDONE_MAX,
-} from './recovery/cluster-identity.js';
-export type { HandshakeRequest, HandshakeResponse } from './recovery/recovery-marker.js';
-export { type CompareWork, type MarkerReason, RecoveryState } from './recovery/recovery-state.js';
-export { hasPassed, RUNS_MAX, type StoreRun } from './recovery/store-lineage.js';
-export { branchesAt, treeShape } from './verification/digest-tree.js';
+} from './recovery/cluster-identity.ts';
+export type { HandshakeRequest, HandshakeResponse } from './recovery/recovery-marker.ts';
+export { type CompareWork, type MarkerReason, RecoveryState } from './recovery/recovery-state.ts';
+export { hasPassed, RUNS_MAX, type StoreRun } from './recovery/store-lineage.ts';
+export { branchesAt, treeShape } from './verification/digest-tree.ts';
 export {
   type CompleteListing,
   countersOfGaps,
@@ -176,5 +176,5 @@ export {
   recordsInGaps,
   remainingGaps,
   versionsInGap,
-} from './verification/gaps.js';
-export { type Matched, MatchTimes } from './verification/match-times.js';
+} from './verification/gaps.ts';
+export { type Matched, MatchTimes } from './verification/match-times.ts';

@@ -4,15 +4,15 @@ import {
   CatalogChange,
   type ChangeOutcome,
   type ChangeStep,
-} from '../../src/cluster/catalog/catalog-change.js';
+} from '../../src/cluster/catalog/catalog-change.ts';
 import {
   type CatalogAcceptance,
   type CatalogPromise,
   CatalogState,
-} from '../../src/cluster/catalog/catalog-state.js';
-import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.js';
-import { version } from '../support/bytes.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
+} from '../../src/cluster/catalog/catalog-state.ts';
+import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.ts';
+import { version } from '../support/bytes.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 const P = 'orders';
 const NODES = ['a', 'b', 'c'];

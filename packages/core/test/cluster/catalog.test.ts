@@ -6,10 +6,10 @@ import {
   catalogEntryText,
   checkPartitionOptions,
   mergeEntries,
-} from '../../src/cluster/catalog/catalog-entry.js';
-import { type RetainedRecord, retentionCut } from '../../src/extensions/retention/max-age-and-size-limits.js';
-import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.js';
-import { version } from '../support/bytes.js';
+} from '../../src/cluster/catalog/catalog-entry.ts';
+import { type RetainedRecord, retentionCut } from '../../src/extensions/retention/max-age-and-size-limits.ts';
+import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.ts';
+import { version } from '../support/bytes.ts';
 
 const entryOf = (counter: number, origin: number, maxRecords?: number): CatalogEntry => ({
   partition: 'orders',

@@ -2,8 +2,8 @@
 // and disagree.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CLOCKS_APART_MS, ClusterClock } from '../../src/cluster/clock/cluster-clock.js';
-import { TRUSTED_PACE } from '../../src/cluster/clock/trusted-time.js';
+import { CLOCKS_APART_MS, ClusterClock } from '../../src/cluster/clock/cluster-clock.ts';
+import { TRUSTED_PACE } from '../../src/cluster/clock/trusted-time.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

@@ -1,6 +1,6 @@
 // Common time, the median of the nodes' clocks, which timestamps the healing history, verifications and scrubs.
 import { expect, test } from 'vitest';
-import { CommonTime } from '../../src/cluster/index.js';
+import { CommonTime } from '../../src/cluster/index.ts';
 
 const NOW_MS = 1e12;
 const at = (elapsedMs: number, offsetMs = 0) => ({ wallMs: NOW_MS + elapsedMs + offsetMs, elapsedMs });

@@ -11,7 +11,7 @@ import {
   type LinkCondition,
   LinkJudge,
   type NodeCondition,
-} from '../../src/cluster/index.js';
+} from '../../src/cluster/index.ts';
 
 const REPLICAS = ['a', 'b', 'c'];
 const links = (targets: string, how: Partial<LinkCondition>) => ({

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { canForgetLayout, type LayoutFacts, layoutChange } from '../../src/cluster/layout-change.js';
-import { preferenceList } from '../../src/cluster/placement.js';
-import type { ClusterLayout, KnownLayout } from '../../src/ports/stored/membership.js';
-import { majorityOf } from '../../src/quorum/consistency-levels.js';
+import { canForgetLayout, type LayoutFacts, layoutChange } from '../../src/cluster/layout-change.ts';
+import { preferenceList } from '../../src/cluster/placement.ts';
+import type { ClusterLayout, KnownLayout } from '../../src/ports/stored/membership.ts';
+import { majorityOf } from '../../src/quorum/consistency-levels.ts';
 
 const PARTITIONS = Array.from({ length: 150 }, (_, i) => `p${i}`);
 

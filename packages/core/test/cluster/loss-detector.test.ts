@@ -1,6 +1,6 @@
 // Which patterns of heartbeats count as packet loss.
 import { expect, test } from 'vitest';
-import { LOSS_WINDOW_MS, LossDetector, type RoundTrip } from '../../src/cluster/fitness/loss-detector.js';
+import { LOSS_WINDOW_MS, LossDetector, type RoundTrip } from '../../src/cluster/fitness/loss-detector.ts';
 
 type Pattern = Partial<RoundTrip>[];
 const prompt = (count: number): Pattern => Array(count).fill({});

@@ -1,19 +1,19 @@
 // The pure rules of membership changes: joint quorums, placement in zones, which changes are refused, and how nodes
 // agree on the next epoch.
 import { describe, expect, test } from 'vitest';
-import { afterBallot, highestBallots } from '../../src/cluster/membership/epoch-register.js';
-import { advanced, reverted, withMove } from '../../src/cluster/membership/membership.js';
+import { afterBallot, highestBallots } from '../../src/cluster/membership/epoch-register.ts';
+import { advanced, reverted, withMove } from '../../src/cluster/membership/membership.ts';
 import {
   blockingChange,
   blockingPartition,
   type MembershipChange,
   type NodeFacts,
   planMove,
-} from '../../src/cluster/membership/plan-move.js';
-import { preferenceList, rankedMembers } from '../../src/cluster/placement.js';
-import type { Membership } from '../../src/ports/stored/membership.js';
-import { majorityOf } from '../../src/quorum/consistency-levels.js';
-import { jointSet, quorumOf } from '../../src/quorum/replica-set.js';
+} from '../../src/cluster/membership/plan-move.ts';
+import { preferenceList, rankedMembers } from '../../src/cluster/placement.ts';
+import type { Membership } from '../../src/ports/stored/membership.ts';
+import { majorityOf } from '../../src/quorum/consistency-levels.ts';
+import { jointSet, quorumOf } from '../../src/quorum/replica-set.ts';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 const PARTITIONS = Array.from({ length: 3000 }, (_, i) => `p${i}`);

@@ -1,9 +1,9 @@
 // A replica rejects writes from a coordinator that assumes too few replicas for the partition.
 import { expect, test } from 'vitest';
-import { placedGroups } from '../../src/cluster/catalog/placed-groups.js';
-import { packItems } from '../../src/protocol/packed.js';
-import { encodeFrame } from '../../src/record/record.js';
-import { utf8, version } from '../support/bytes.js';
+import { placedGroups } from '../../src/cluster/catalog/placed-groups.ts';
+import { packItems } from '../../src/protocol/packed.ts';
+import { encodeFrame } from '../../src/record/record.ts';
+import { utf8, version } from '../support/bytes.ts';
 
 const groupOf = (partition: string, counter: number) =>
   packItems(partition, [encodeFrame({ version: version(counter), timeMs: 1, value: utf8('x') })]);

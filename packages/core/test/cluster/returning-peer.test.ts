@@ -1,6 +1,6 @@
 // When LinkJudge reports a peer that returns from an outage as behind, that is, as still lacking records.
 import { expect, test } from 'vitest';
-import { LinkJudge } from '../../src/cluster/fitness/link-judge.js';
+import { LinkJudge } from '../../src/cluster/fitness/link-judge.ts';
 
 const [DOWN, LACKING] = [{ isAlive: false, lacksRecords: true }, { lacksRecords: true }];
 

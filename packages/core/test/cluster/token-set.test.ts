@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { cursorAfter } from '../../src/cluster/tokens/grants.js';
-import { tokensSyncedMs } from '../../src/cluster/tokens/token-quorum.js';
-import { TokenSet } from '../../src/cluster/tokens/token-set.js';
-import { LIMITS } from '../../src/common/limits.js';
-import type { TokenEntry } from '../../src/ports/stored/tokens.js';
-import { CounterAdvanceLimit } from '../../src/quorum/writes/counter-advance-limit.js';
+import { cursorAfter } from '../../src/cluster/tokens/grants.ts';
+import { tokensSyncedMs } from '../../src/cluster/tokens/token-quorum.ts';
+import { TokenSet } from '../../src/cluster/tokens/token-set.ts';
+import { LIMITS } from '../../src/common/limits.ts';
+import type { TokenEntry } from '../../src/ports/stored/tokens.ts';
+import { CounterAdvanceLimit } from '../../src/quorum/writes/counter-advance-limit.ts';
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { backoffMs } from '../../src/common/backoff.js';
+import { backoffMs } from '../../src/common/backoff.ts';
 
 test.each([
   [1, 0, 50],

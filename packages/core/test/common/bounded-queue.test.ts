@@ -1,7 +1,7 @@
 // A queue bounded by count, bytes and waiting time.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { BoundedQueue, tooMany } from '../../src/common/bounded-queue.js';
+import { BoundedQueue, tooMany } from '../../src/common/bounded-queue.ts';
 
 const BOUNDS = { itemsMax: 3, bytesMax: 100, waitMsMax: 500, refusal: tooMany('writes') };
 const overloaded = (retryAfterMs: number) => ({ code: 'OVERLOADED', details: { retryAfterMs } });

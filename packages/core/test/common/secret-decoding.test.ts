@@ -2,8 +2,8 @@
 // earlier releases decoded the same files.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { textOf } from '../../src/common/read-text.js';
-import { decodeSecret } from '../../src/common/secret-decoding.js';
+import { textOf } from '../../src/common/read-text.ts';
+import { decodeSecret } from '../../src/common/secret-decoding.ts';
 
 const SECRET = 'café, blanks and all';
 const MARK = '\ufeff';

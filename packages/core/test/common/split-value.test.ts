@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { partsOf } from '../../src/common/split-value.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { partsOf } from '../../src/common/split-value.ts';
 
 const textsOf = (text: string): string[] =>
   partsOf(Buffer.from(text)).map((part) => {

@@ -1,14 +1,14 @@
 // Engines that each break one guarantee of the storage port: the memory store with some methods replaced. The
 // conformance suite must catch every one.
-import type { StoreEngine } from '../../src/conformance/index.js';
-import { framesOf } from '../../src/conformance/index.js';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import type { Store, StoredHintBatch } from '../../src/ports/store.js';
-import { itemsOf, type PackedGroup, packItems } from '../../src/protocol/packed.js';
-import { decodeFrame, encodeFrame, frameKey, frameVersion } from '../../src/record/record.js';
-import { compareVersions, formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/version.js';
-import { hex } from '../support/bytes.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+import type { StoreEngine } from '../../src/conformance/index.ts';
+import { framesOf } from '../../src/conformance/index.ts';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import type { Store, StoredHintBatch } from '../../src/ports/store.ts';
+import { itemsOf, type PackedGroup, packItems } from '../../src/protocol/packed.ts';
+import { decodeFrame, encodeFrame, frameKey, frameVersion } from '../../src/record/record.ts';
+import { compareVersions, formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/version.ts';
+import { hex } from '../support/bytes.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 type Changes = Partial<Store>;
 

@@ -1,9 +1,9 @@
 // Tests the storage conformance suite itself: each engine of broken-engines.ts must fail it.
 // packages/storage/test/store.test.ts runs the suite on the real engines.
 import { describe, expect, test } from 'vitest';
-import { storeConformance } from '../../src/conformance/index.js';
-import { memoryEngine } from '../support/memory-engine.js';
-import { BROKEN_ENGINES, engineWith } from './broken-engines.js';
+import { storeConformance } from '../../src/conformance/index.ts';
+import { memoryEngine } from '../support/memory-engine.ts';
+import { BROKEN_ENGINES, engineWith } from './broken-engines.ts';
 
 describe('conformance', () => {
   test('conformance: case names are unique', () => {

@@ -6,7 +6,7 @@ import {
   rowIndexOf,
   rowSpan,
   segmentCounters,
-} from '../../src/digest/layout.js';
+} from '../../src/digest/layout.ts';
 
 const SMALL = { segmentSize: 10, fanout: 4, levels: 3 };
 

@@ -11,7 +11,7 @@ import {
   type KeyState,
   keysToRead,
   type SerialRequest,
-} from '../../src/extensions/index.js';
+} from '../../src/extensions/index.ts';
 import {
   decodePacked,
   draftOf,
@@ -20,8 +20,8 @@ import {
   MendlogError,
   type PackedGroup,
   readFrame,
-} from '../../src/index.js';
-import { NO_DEADLINE } from '../../src/quorum/index.js';
+} from '../../src/index.ts';
+import { NO_DEADLINE } from '../../src/quorum/index.ts';
 
 const origin = '0000000000001';
 const value = new Uint8Array([7]);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { keyedFrame, version } from '../../src/conformance/test-records.js';
-import { CONSUMER_LEASE_MS, ConsumerLeases } from '../../src/extensions/consumers/consumer-leases.js';
-import { deadLetterKey } from '../../src/extensions/consumers/consumer-names.js';
-import { handledRecords } from '../../src/extensions/consumers/handled-records.js';
-import { LeaseVotes } from '../../src/extensions/consumers/lease-votes.js';
-import { completeStore, MemoryStore, packItems, putKey } from '../../src/index.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
+import { keyedFrame, version } from '../../src/conformance/test-records.ts';
+import { CONSUMER_LEASE_MS, ConsumerLeases } from '../../src/extensions/consumers/consumer-leases.ts';
+import { deadLetterKey } from '../../src/extensions/consumers/consumer-names.ts';
+import { handledRecords } from '../../src/extensions/consumers/handled-records.ts';
+import { LeaseVotes } from '../../src/extensions/consumers/lease-votes.ts';
+import { completeStore, MemoryStore, packItems, putKey } from '../../src/index.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 test('leases: a lease expires only after the coordinator has seen no renewal for its full duration', () => {
   const leases = new ConsumerLeases();

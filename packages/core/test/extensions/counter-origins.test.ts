@@ -8,7 +8,7 @@ import {
   type StoredKey,
 } from '@mendlog/core/extensions';
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
+import { LIMITS } from '../../src/common/limits.ts';
 
 const originOf = (i: number) => String(i).padStart(13, '0');
 

@@ -1,10 +1,10 @@
 // The replicas that retention must sync with before it trims.
 import { describe, expect, test } from 'vitest';
-import { retentionPage, syncedWith } from '../../src/extensions/retention/retention-page.js';
-import type { PartitionSummary } from '../../src/ports/store.js';
-import { packListingEntries } from '../../src/protocol/listing.js';
-import { encodeFrame } from '../../src/record/record.js';
-import { utf8, version } from '../support/bytes.js';
+import { retentionPage, syncedWith } from '../../src/extensions/retention/retention-page.ts';
+import type { PartitionSummary } from '../../src/ports/store.ts';
+import { packListingEntries } from '../../src/protocol/listing.ts';
+import { encodeFrame } from '../../src/record/record.ts';
+import { utf8, version } from '../support/bytes.ts';
 
 const counters = [6, 7, 8, 9];
 const entries = packListingEntries(

@@ -1,13 +1,13 @@
 // One retention pass over a partition: the steps before trimming, and what is trimmed.
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { counters, frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.js';
-import { RetentionPass, type RetentionStep } from '../../src/extensions/retention/retention-pass.js';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { completeStore } from '../../src/ports/complete-store.js';
-import type { Retention } from '../../src/ports/stored/catalog.js';
-import { frameVersion } from '../../src/record/record.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { counters, frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.ts';
+import { RetentionPass, type RetentionStep } from '../../src/extensions/retention/retention-pass.ts';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { completeStore } from '../../src/ports/complete-store.ts';
+import type { Retention } from '../../src/ports/stored/catalog.ts';
+import { frameVersion } from '../../src/record/record.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 const P = 'orders';
 const NOTHING = { need: 'nothing' };

@@ -1,7 +1,7 @@
 // Which rule applies, and how partitions share a size limit.
 import { expect, test } from 'vitest';
-import { changedRules, type RetentionRule, ruleFor, sizeCuts, slicesOf } from '../../src/extensions/index.js';
-import { type CompleteStore, LIMITS } from '../../src/index.js';
+import { changedRules, type RetentionRule, ruleFor, sizeCuts, slicesOf } from '../../src/extensions/index.ts';
+import { type CompleteStore, LIMITS } from '../../src/index.ts';
 
 test('rules: the exact name wins, then the longest prefix, and internal partitions have none', () => {
   const rules = ['*', 'app*', 'app', 'app.web*', '__*'].map((pattern) => ({ pattern, maxAgeMs: 1 }));

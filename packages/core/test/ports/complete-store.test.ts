@@ -1,7 +1,7 @@
 // completeStore(), which fills in the optional members of a storage engine with defaults.
 import { expect, test } from 'vitest';
-import { frame, groupOf, version } from '../../src/conformance/test-records.js';
-import { findErasers } from '../../src/extensions/retention/count-erasers.js';
+import { frame, groupOf, version } from '../../src/conformance/test-records.ts';
+import { findErasers } from '../../src/extensions/retention/count-erasers.ts';
 import {
   completeStore,
   type Eraser,
@@ -10,8 +10,8 @@ import {
   keyRangeOf,
   MemoryStore,
   type Store,
-} from '../../src/index.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+} from '../../src/index.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 /** An engine with the required members only. */
 function minimalEngine(): Store {

@@ -2,15 +2,15 @@
 // its record is trimmed.
 import * as fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
+import { LIMITS } from '../../src/common/limits.ts';
 import {
   type AppendClaim,
   findAppendClaim,
   mergeAppendClaims,
   packAppendClaims,
   unpackAppendClaims,
-} from '../../src/protocol/append-claims.js';
-import { hex, version } from '../support/bytes.js';
+} from '../../src/protocol/append-claims.ts';
+import { hex, version } from '../support/bytes.ts';
 
 const { retriedAppendsMax } = LIMITS;
 afterEach(() => void Object.assign(LIMITS, { retriedAppendsMax }));

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MendlogError } from '../../src/errors/mendlog-error.js';
-import { compareTags, listingEntries } from '../../src/protocol/listing.js';
-import { version } from '../support/bytes.js';
-import { entry, everything, listing, tag } from '../support/listings.js';
+import { MendlogError } from '../../src/errors/mendlog-error.ts';
+import { compareTags, listingEntries } from '../../src/protocol/listing.ts';
+import { version } from '../support/bytes.ts';
+import { entry, everything, listing, tag } from '../support/listings.ts';
 
 test('listing: entries round-trip in order', () => {
   const entries = [entry(version(1, 2), 7), entry(version(1, 3), 8), entry(version(2, 0), 9)];

@@ -1,8 +1,8 @@
 // The binary wire format for groups of records ("packed groups"): golden bytes, round trips and invalid input.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { MendlogError } from '../../src/errors/mendlog-error.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { MendlogError } from '../../src/errors/mendlog-error.ts';
 import {
   decodePacked,
   encodeDrafts,
@@ -14,9 +14,9 @@ import {
   packItems,
   packRuns,
   viewOrEncodePacked,
-} from '../../src/protocol/packed.js';
-import { type Draft, draftFloor, draftOf, encodeDraft, writeDraft } from '../../src/record/record.js';
-import { fromHex, hex, utf8 } from '../support/bytes.js';
+} from '../../src/protocol/packed.ts';
+import { type Draft, draftFloor, draftOf, encodeDraft, writeDraft } from '../../src/record/record.ts';
+import { fromHex, hex, utf8 } from '../support/bytes.ts';
 
 const GROUPS = [packItems('orders', [utf8('a'), new Uint8Array(0), utf8('bcd')]), packItems('x', [])];
 // format | groups | name | items, lengths | bytes | name | no items

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { packItems } from '../../src/protocol/packed.js';
-import { AppendDeduplication } from '../../src/quorum/writes/append-deduplication.js';
-import type { WriteRequest } from '../../src/quorum/writes/write-queue.js';
+import { packItems } from '../../src/protocol/packed.ts';
+import { AppendDeduplication } from '../../src/quorum/writes/append-deduplication.ts';
+import type { WriteRequest } from '../../src/quorum/writes/write-queue.ts';
 
 /** Looks up a trimmed append that one of three replicas remembers. Another may have held it, and cannot tell. */
 function lookUpForgotten(completes: number | undefined, settles: boolean) {

@@ -1,8 +1,8 @@
 // The retry rule for appends, for every error code.
 import { expect, test } from 'vitest';
-import { type ErrorCode, isErrorCode } from '../../src/errors/codes-and-http-statuses.js';
-import { type ErrorDetails, MendlogError } from '../../src/errors/mendlog-error.js';
-import { type AppendBudget, decideRetry, FIRST_SEND } from '../../src/quorum/writes/append-retry-rule.js';
+import { type ErrorCode, isErrorCode } from '../../src/errors/codes-and-http-statuses.ts';
+import { type ErrorDetails, MendlogError } from '../../src/errors/mendlog-error.ts';
+import { type AppendBudget, decideRetry, FIRST_SEND } from '../../src/quorum/writes/append-retry-rule.ts';
 
 const BUDGET: AppendBudget = { sendsMax: 1000 };
 

@@ -1,13 +1,13 @@
 // The write coordinator on messages that carry several groups of writes. Each group is a view into the message's
 // buffer, and is validated and versioned separately.
 import { expect, test } from 'vitest';
-import { BufferViews } from '../../src/common/buffer-views.js';
-import { decodePacked, encodeDrafts, encodePacked } from '../../src/protocol/packed.js';
-import { checkDrafts } from '../../src/quorum/writes/write-request.js';
-import { draftOf } from '../../src/record/record.js';
-import { utf8 } from '../support/bytes.js';
-import { recordsOf } from './held-write-ports.js';
-import { groupOf, setUp } from './write-harness.js';
+import { BufferViews } from '../../src/common/buffer-views.ts';
+import { decodePacked, encodeDrafts, encodePacked } from '../../src/protocol/packed.ts';
+import { checkDrafts } from '../../src/quorum/writes/write-request.ts';
+import { draftOf } from '../../src/record/record.ts';
+import { utf8 } from '../support/bytes.ts';
+import { recordsOf } from './held-write-ports.ts';
+import { groupOf, setUp } from './write-harness.ts';
 
 /** One message: two records of p above counter 10, one of q above 20, and one of r. */
 function message() {

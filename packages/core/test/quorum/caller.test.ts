@@ -1,15 +1,15 @@
 // Abandoned requests are not started, but requests already sent run to completion.
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { packItems } from '../../src/protocol/packed.js';
-import type { Caller } from '../../src/quorum/caller.js';
-import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.js';
-import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.js';
-import { encodeDraft } from '../../src/record/record.js';
-import { putKey } from '../../src/record/record-key.js';
-import { utf8 } from '../support/bytes.js';
-import { HeldReadPorts, ReadEvents } from './held-read-ports.js';
-import { HeldWritePorts, recordsOf, WriteEvents } from './held-write-ports.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { packItems } from '../../src/protocol/packed.ts';
+import type { Caller } from '../../src/quorum/caller.ts';
+import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
+import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
+import { encodeDraft } from '../../src/record/record.ts';
+import { putKey } from '../../src/record/record-key.ts';
+import { utf8 } from '../support/bytes.ts';
+import { HeldReadPorts, ReadEvents } from './held-read-ports.ts';
+import { HeldWritePorts, recordsOf, WriteEvents } from './held-write-ports.ts';
 
 class LeavingCaller implements Caller {
   isCancelled = false;

@@ -1,8 +1,8 @@
 // How the writes of one commit are divided into cohorts, each of which shares one quorum count.
 import { expect, test } from 'vitest';
-import { packItems } from '../../src/protocol/packed.js';
-import { NO_DEADLINE } from '../../src/quorum/caller.js';
-import { cohortsOf, type PendingWrite } from '../../src/quorum/writes/group-commit.js';
+import { packItems } from '../../src/protocol/packed.ts';
+import { NO_DEADLINE } from '../../src/quorum/caller.ts';
+import { cohortsOf, type PendingWrite } from '../../src/quorum/writes/group-commit.ts';
 
 const replicas = ['a', 'b', 'c'];
 const write = (partition: string, needed = 2): PendingWrite => ({

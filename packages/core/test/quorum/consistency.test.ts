@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { CONSISTENCY_LEVELS } from '../../src/ports/stored/catalog.js';
+import { CONSISTENCY_LEVELS } from '../../src/ports/stored/catalog.ts';
 import {
   acknowledgementsNeeded,
   majorityOf,
   responsesNeeded,
   WRITE_LEVELS,
-} from '../../src/quorum/consistency-levels.js';
-import { checkPartitionName } from '../../src/record/partition-name.js';
+} from '../../src/quorum/consistency-levels.ts';
+import { checkPartitionName } from '../../src/record/partition-name.ts';
 
 test('consistency: each level maps to its required number of responses, or to BAD_REQUEST (n=1 to 5)', () => {
   const needed = (n: number) =>

@@ -1,15 +1,15 @@
 // Range reads under contention: the only record of the range is overwritten between any two requests of the read.
 import { expect, test } from 'vitest';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { packItems } from '../../src/protocol/packed.js';
-import type { RangeRequest } from '../../src/quorum/range-reads/range-messages.js';
-import { RangeReadCoordinator } from '../../src/quorum/range-reads/range-read-coordinator.js';
-import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.js';
-import { serveRangeRequest } from '../../src/quorum/range-reads/serve-range-request.js';
-import { encodeFrame, frameVersion } from '../../src/record/record.js';
-import { version } from '../support/bytes.js';
-import { everything } from '../support/listings.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { packItems } from '../../src/protocol/packed.ts';
+import type { RangeRequest } from '../../src/quorum/range-reads/range-messages.ts';
+import { RangeReadCoordinator } from '../../src/quorum/range-reads/range-read-coordinator.ts';
+import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
+import { serveRangeRequest } from '../../src/quorum/range-reads/serve-range-request.ts';
+import { encodeFrame, frameVersion } from '../../src/record/record.ts';
+import { version } from '../support/bytes.ts';
+import { everything } from '../support/listings.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 async function readHotKey(asReceived: (request: RangeRequest) => RangeRequest) {
   const store = new MemoryStore(MEMORY_OPTIONS);

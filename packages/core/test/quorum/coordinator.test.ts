@@ -1,16 +1,16 @@
 // The coordinator's handling of retried appends, for which it first looks up the earlier attempt with a key read, and
 // then writes if necessary.
 import { describe, expect, test } from 'vitest';
-import { TAG_BYTES } from '../../src/digest/kernel.js';
-import type { KeyState } from '../../src/protocol/key-claims.js';
-import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
-import type { Level } from '../../src/quorum/consistency-levels.js';
-import { Coordinator } from '../../src/quorum/coordinator.js';
-import type { WriteOutcome } from '../../src/quorum/writes/write-request.js';
-import { encodeDraft, encodeFrame } from '../../src/record/record.js';
-import { utf8, version } from '../support/bytes.js';
-import { HeldReadPorts, ReadEvents } from './held-read-ports.js';
-import { HeldWritePorts, recordsOf, WriteEvents } from './held-write-ports.js';
+import { TAG_BYTES } from '../../src/digest/kernel.ts';
+import type { KeyState } from '../../src/protocol/key-claims.ts';
+import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
+import type { Level } from '../../src/quorum/consistency-levels.ts';
+import { Coordinator } from '../../src/quorum/coordinator.ts';
+import type { WriteOutcome } from '../../src/quorum/writes/write-request.ts';
+import { encodeDraft, encodeFrame } from '../../src/record/record.ts';
+import { utf8, version } from '../support/bytes.ts';
+import { HeldReadPorts, ReadEvents } from './held-read-ports.ts';
+import { HeldWritePorts, recordsOf, WriteEvents } from './held-write-ports.ts';
 
 const id = new Uint8Array(16).fill(5);
 const appendOf = (attempt: number, value = 'x') =>

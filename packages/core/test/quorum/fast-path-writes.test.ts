@@ -1,13 +1,13 @@
 // Fast-path writes, in which the coordinator picks versions without first asking the replicas for their counters.
 // Each test drives the events by hand.
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { packItems } from '../../src/protocol/packed.js';
-import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_FAST_PATH } from '../../src/quorum/writes/fast-path-write.js';
-import { LONG_PAUSE_MS } from '../../src/quorum/writes/version-sequencer.js';
-import { encodeDraft } from '../../src/record/record.js';
-import { hintOf, INCARNATION, recordsOf } from './held-write-ports.js';
-import { acknowledged, groupOf, refused, setUp } from './write-harness.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { packItems } from '../../src/protocol/packed.ts';
+import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_FAST_PATH } from '../../src/quorum/writes/fast-path-write.ts';
+import { LONG_PAUSE_MS } from '../../src/quorum/writes/version-sequencer.ts';
+import { encodeDraft } from '../../src/record/record.ts';
+import { hintOf, INCARNATION, recordsOf } from './held-write-ports.ts';
+import { acknowledged, groupOf, refused, setUp } from './write-harness.ts';
 
 /** A coordinator whose commits have run alone, so that the next one can take the fast path. */
 function setUpAlone(primaries: Readonly<Record<string, readonly string[]>> = {}) {

@@ -1,14 +1,14 @@
 // The keys that a listing reads, against an oracle that compares the replicas key by key.
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, onTestFinished, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { Seeded } from '../../src/conformance/seeded.js';
-import { keyedFrame, version } from '../../src/conformance/test-records.js';
-import { scanKeyedRecords } from '../../src/memory-store/scan-keyed-records.js';
-import { findKeys, type ScanRequest } from '../../src/quorum/key-reads/find-keys.js';
-import { type KeyRange, keyRangeOf } from '../../src/record/key-pages.js';
-import { type KeyScanPage, pageOfKeys } from '../../src/record/key-scan.js';
-import type { RecordKey } from '../../src/record/record-key.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { Seeded } from '../../src/conformance/seeded.ts';
+import { keyedFrame, version } from '../../src/conformance/test-records.ts';
+import { scanKeyedRecords } from '../../src/memory-store/scan-keyed-records.ts';
+import { findKeys, type ScanRequest } from '../../src/quorum/key-reads/find-keys.ts';
+import { type KeyRange, keyRangeOf } from '../../src/record/key-pages.ts';
+import { type KeyScanPage, pageOfKeys } from '../../src/record/key-scan.ts';
+import type { RecordKey } from '../../src/record/record-key.ts';
 
 type Held = Parameters<typeof scanKeyedRecords>[0][number];
 interface Replica {

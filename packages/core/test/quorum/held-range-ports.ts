@@ -1,21 +1,21 @@
 // Fake range read ports over three stores. Requests are held until a test releases them.
 
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.js';
-import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
-import type { Level } from '../../src/quorum/consistency-levels.js';
-import type { KeyOutcome, KeyReadRequest } from '../../src/quorum/key-reads/key-read-request.js';
-import type { RangeRequest, RangeResponse } from '../../src/quorum/range-reads/range-messages.js';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.ts';
+import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
+import type { Level } from '../../src/quorum/consistency-levels.ts';
+import type { KeyOutcome, KeyReadRequest } from '../../src/quorum/key-reads/key-read-request.ts';
+import type { RangeRequest, RangeResponse } from '../../src/quorum/range-reads/range-messages.ts';
 import {
   RangeReadCoordinator,
   type RangeReadRequest,
-} from '../../src/quorum/range-reads/range-read-coordinator.js';
-import type { RangeQuery, RangeReadPorts } from '../../src/quorum/range-reads/range-read-ports.js';
-import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.js';
-import { type RangeStore, serveRangeRequest } from '../../src/quorum/range-reads/serve-range-request.js';
-import { frameVersion } from '../../src/record/record.js';
-import { formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/version.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
+} from '../../src/quorum/range-reads/range-read-coordinator.ts';
+import type { RangeQuery, RangeReadPorts } from '../../src/quorum/range-reads/range-read-ports.ts';
+import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
+import { type RangeStore, serveRangeRequest } from '../../src/quorum/range-reads/serve-range-request.ts';
+import { frameVersion } from '../../src/record/record.ts';
+import { formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/version.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 export const NODES = ['a', 'b', 'c'] as const;
 export const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };

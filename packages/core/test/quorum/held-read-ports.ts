@@ -1,17 +1,17 @@
 // Fake key read ports. Requests are held until a test responds, in any order.
 
-import { TAG_BYTES } from '../../src/digest/kernel.js';
-import type { KeyState } from '../../src/protocol/key-claims.js';
-import type { PackedGroup } from '../../src/protocol/packed.js';
-import type { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.js';
+import { TAG_BYTES } from '../../src/digest/kernel.ts';
+import type { KeyState } from '../../src/protocol/key-claims.ts';
+import type { PackedGroup } from '../../src/protocol/packed.ts';
+import type { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
 import type {
   KeyReadPorts,
   KeyRequest,
   KeyResponses,
   RoundTimes,
-} from '../../src/quorum/key-reads/key-read-ports.js';
-import { encodeFrame } from '../../src/record/record.js';
-import { utf8, version } from '../support/bytes.js';
+} from '../../src/quorum/key-reads/key-read-ports.ts';
+import { encodeFrame } from '../../src/record/record.ts';
+import { utf8, version } from '../support/bytes.ts';
 
 export interface HeldAsk extends KeyRequest {
   readonly id: number;

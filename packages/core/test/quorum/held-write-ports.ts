@@ -1,15 +1,15 @@
 // Fake write ports. Requests are held until a test responds, in any order.
 
-import type { ErrorCode } from '../../src/errors/codes-and-http-statuses.js';
-import { MendlogError } from '../../src/errors/mendlog-error.js';
-import type { ApplyResult, HintBatch } from '../../src/ports/store.js';
-import { itemsOf, type PackedGroup } from '../../src/protocol/packed.js';
-import type { HeadsRequest } from '../../src/quorum/writes/counter-round.js';
-import type { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.js';
-import type { WritePorts } from '../../src/quorum/writes/write-ports.js';
-import { decodeFrame } from '../../src/record/record.js';
-import { readVersion, VERSION_BYTES, type Version } from '../../src/record/version.js';
-import { version } from '../support/bytes.js';
+import type { ErrorCode } from '../../src/errors/codes-and-http-statuses.ts';
+import { MendlogError } from '../../src/errors/mendlog-error.ts';
+import type { ApplyResult, HintBatch } from '../../src/ports/store.ts';
+import { itemsOf, type PackedGroup } from '../../src/protocol/packed.ts';
+import type { HeadsRequest } from '../../src/quorum/writes/counter-round.ts';
+import type { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
+import type { WritePorts } from '../../src/quorum/writes/write-ports.ts';
+import { decodeFrame } from '../../src/record/record.ts';
+import { readVersion, VERSION_BYTES, type Version } from '../../src/record/version.ts';
+import { version } from '../support/bytes.ts';
 
 export const INCARNATION = version(1, 7).origin;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { decodePacked, draftOf, encodeDrafts, itemsOf, LIMITS, MendlogError } from '../../src/index.js';
-import { joinGroups } from '../../src/quorum/writes/join-groups.js';
-import { refusedWrite } from '../../src/quorum/writes/write-request.js';
+import { decodePacked, draftOf, encodeDrafts, itemsOf, LIMITS, MendlogError } from '../../src/index.ts';
+import { joinGroups } from '../../src/quorum/writes/join-groups.ts';
+import { refusedWrite } from '../../src/quorum/writes/write-request.ts';
 
 const group = (partition: string, values: Iterable<string>, floor = 0) => ({
   partition,

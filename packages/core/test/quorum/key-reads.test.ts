@@ -1,13 +1,13 @@
 // The key read state machine. Each test drives the events by hand.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { itemsOf } from '../../src/protocol/packed.js';
-import type { Level } from '../../src/quorum/consistency-levels.js';
-import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.js';
-import type { KeyOutcome, ReadRepairMode } from '../../src/quorum/key-reads/key-read-request.js';
-import { putKey, type RecordKey } from '../../src/record/record-key.js';
-import { type Held, HeldReadPorts, putFrame, ReadEvents } from './held-read-ports.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { itemsOf } from '../../src/protocol/packed.ts';
+import type { Level } from '../../src/quorum/consistency-levels.ts';
+import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
+import type { KeyOutcome, ReadRepairMode } from '../../src/quorum/key-reads/key-read-request.ts';
+import { putKey, type RecordKey } from '../../src/record/record-key.ts';
+import { type Held, HeldReadPorts, putFrame, ReadEvents } from './held-read-ports.ts';
 
 interface Asked {
   readonly keys?: readonly RecordKey[];

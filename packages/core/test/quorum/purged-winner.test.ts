@@ -1,9 +1,9 @@
 // Which replica a key read believes when one reports a record and another reports the key as absent, depending on
 // their purge watermarks.
 import { expect, test } from 'vitest';
-import type { KeyState } from '../../src/protocol/key-claims.js';
-import { winnerOf } from '../../src/quorum/key-reads/key-winner.js';
-import { version } from '../support/bytes.js';
+import type { KeyState } from '../../src/protocol/key-claims.ts';
+import { winnerOf } from '../../src/quorum/key-reads/key-winner.ts';
+import { version } from '../support/bytes.ts';
 
 const answer = (state: KeyState, purgedTo: number) => ({
   states: [state],

@@ -1,7 +1,7 @@
 // An error whose outcome is unknown may quote the refusal of another node. It must leave out that refusal's "nothing
 // was written".
 import { expect, test } from 'vitest';
-import { drainingError, reasonOf } from '../../src/index.js';
+import { drainingError, reasonOf } from '../../src/index.ts';
 
 test.each([
   [drainingError().message, 'the server is shutting down'],

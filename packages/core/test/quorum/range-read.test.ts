@@ -1,16 +1,16 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { compareTags, type ListingEntry } from '../../src/protocol/listing.js';
-import { mergeListings } from '../../src/quorum/range-reads/merge-listings.js';
+import { compareTags, type ListingEntry } from '../../src/protocol/listing.ts';
+import { mergeListings } from '../../src/quorum/range-reads/merge-listings.ts';
 import {
   compareVersions,
   formatVersion,
   VERSION_HIGHEST,
   versionAfter,
   versionBefore,
-} from '../../src/record/version.js';
-import { version } from '../support/bytes.js';
-import { entry, everything, listing } from '../support/listings.js';
+} from '../../src/record/version.ts';
+import { version } from '../support/bytes.ts';
+import { entry, everything, listing } from '../support/listings.ts';
 
 const textOf = (entries: readonly ListingEntry[]) =>
   entries.map(({ version, tag }) => `${version.counter}:${tag[0]}`);

@@ -1,11 +1,11 @@
 // The range read state machine: replica selection, results and failures.
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.js';
-import { encodeFrame, frameVersion } from '../../src/record/record.js';
-import { versionAfter, versionBefore } from '../../src/record/version.js';
-import { utf8, version } from '../support/bytes.js';
-import { EVERYTHING, NODES, RangeCluster } from './held-range-ports.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
+import { encodeFrame, frameVersion } from '../../src/record/record.ts';
+import { versionAfter, versionBefore } from '../../src/record/version.ts';
+import { utf8, version } from '../support/bytes.ts';
+import { EVERYTHING, NODES, RangeCluster } from './held-range-ports.ts';
 
 const record = (counter: number, value = '') =>
   encodeFrame({ version: version(counter), timeMs: 1, value: utf8(value) });

@@ -1,8 +1,8 @@
 // The coordinator's backlog for a replica that does not respond: it delays no quorum, and beyond its limit the
 // replica gets hints instead.
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { groupOf, setUp } from './write-harness.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { groupOf, setUp } from './write-harness.ts';
 
 test.each([
   { limit: 'commits', valueBytes: 1, backlog: LIMITS.backlogCommitsMax },

@@ -1,20 +1,20 @@
 // Serving range requests: consistent pages and digests, in responses that fit in a message.
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { rangeOfCounters } from '../../src/protocol/listing.js';
-import { packItems } from '../../src/protocol/packed.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { rangeOfCounters } from '../../src/protocol/listing.ts';
+import { packItems } from '../../src/protocol/packed.ts';
 import {
   framesOf,
   PAGE_BYTES_MAX,
   pagesOf,
   provenRange,
   serveRangeRequest,
-} from '../../src/quorum/range-reads/serve-range-request.js';
-import { encodeFrame, frameVersion } from '../../src/record/record.js';
-import { utf8, version } from '../support/bytes.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
-import { EVERYTHING } from './held-range-ports.js';
+} from '../../src/quorum/range-reads/serve-range-request.ts';
+import { encodeFrame, frameVersion } from '../../src/record/record.ts';
+import { utf8, version } from '../support/bytes.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
+import { EVERYTHING } from './held-range-ports.ts';
 
 const record = (counter: number, value = '') =>
   encodeFrame({ version: version(counter), timeMs: 1, value: utf8(value) });

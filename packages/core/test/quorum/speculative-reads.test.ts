@@ -2,8 +2,8 @@
 // them, except when a replica is silent.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ResponseTimes } from '../../src/quorum/response-times.js';
-import { SpeculativeReads } from '../../src/quorum/speculative-reads.js';
+import { ResponseTimes } from '../../src/quorum/response-times.ts';
+import { SpeculativeReads } from '../../src/quorum/speculative-reads.ts';
 
 describe('response times', () => {
   test('response times: there is no estimate below a hundred samples', () => {

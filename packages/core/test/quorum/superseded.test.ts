@@ -1,11 +1,11 @@
 // Range reads of records that a newer record of the same key has replaced: how they are detected, and which record is
 // returned instead.
 import { describe, expect, test } from 'vitest';
-import { doubtfulKeys, withoutSuperseded } from '../../src/quorum/range-reads/superseded.js';
-import { versionKey } from '../../src/record/eraser.js';
-import { encodeFrame, frameVersion, type LogRecord } from '../../src/record/record.js';
-import { appendKey, putKey } from '../../src/record/record-key.js';
-import { originFromBits } from '../../src/record/version.js';
+import { doubtfulKeys, withoutSuperseded } from '../../src/quorum/range-reads/superseded.ts';
+import { versionKey } from '../../src/record/eraser.ts';
+import { encodeFrame, frameVersion, type LogRecord } from '../../src/record/record.ts';
+import { appendKey, putKey } from '../../src/record/record-key.ts';
+import { originFromBits } from '../../src/record/version.ts';
 
 const APPEND_ID = new Uint8Array(16).fill(7);
 

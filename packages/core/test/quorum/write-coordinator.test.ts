@@ -1,13 +1,13 @@
 // The write state machine. Each test drives the events by hand.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import type { HintBatch } from '../../src/ports/store.js';
-import { decodePacked } from '../../src/protocol/packed.js';
-import { NO_VOTE } from '../../src/quorum/writes/counter-round.js';
-import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.js';
-import { HeldWritePorts, hintOf, INCARNATION, recordsOf, WriteEvents } from './held-write-ports.js';
-import { acknowledged, groupOf, refused, setUp } from './write-harness.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import type { HintBatch } from '../../src/ports/store.ts';
+import { decodePacked } from '../../src/protocol/packed.ts';
+import { NO_VOTE } from '../../src/quorum/writes/counter-round.ts';
+import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
+import { HeldWritePorts, hintOf, INCARNATION, recordsOf, WriteEvents } from './held-write-ports.ts';
+import { acknowledged, groupOf, refused, setUp } from './write-harness.ts';
 
 describe('write coordinator: ANY', () => {
   const elsewhere = { p: ['b', 'c', 'd'] };

@@ -1,12 +1,12 @@
 // A write coordinator on fake ports, with helpers to submit writes and check outcomes.
 
-import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
-import type { WriteLevel } from '../../src/quorum/consistency-levels.js';
-import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.js';
-import type { WriteOrder, WriteOutcome } from '../../src/quorum/writes/write-request.js';
-import { encodeDraft } from '../../src/record/record.js';
-import { utf8 } from '../support/bytes.js';
-import { HeldWritePorts, INCARNATION, WriteEvents } from './held-write-ports.js';
+import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
+import type { WriteLevel } from '../../src/quorum/consistency-levels.ts';
+import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
+import type { WriteOrder, WriteOutcome } from '../../src/quorum/writes/write-request.ts';
+import { encodeDraft } from '../../src/record/record.ts';
+import { utf8 } from '../support/bytes.ts';
+import { HeldWritePorts, INCARNATION, WriteEvents } from './held-write-ports.ts';
 
 export interface Asked {
   readonly level?: WriteLevel;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { WriteQuorum } from '../../src/quorum/writes/write-quorum.js';
+import { WriteQuorum } from '../../src/quorum/writes/write-quorum.ts';
 
 describe('write quorum', () => {
   test('write quorum: succeeds only once the required number of replicas acknowledge (n=3, w=2)', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RecentVersions } from '../../src/record/recent-versions.js';
+import { RecentVersions } from '../../src/record/recent-versions.ts';
 
 test('recent versions are recognized, and old ones forgotten', () => {
   const recent = new RecentVersions(2);

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { MendlogError } from '../../src/errors/mendlog-error.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { MendlogError } from '../../src/errors/mendlog-error.ts';
 import {
   decodeFrame,
   encodeFrame,
@@ -10,9 +10,9 @@ import {
   frameHasKey,
   frameKey,
   frameVersion,
-} from '../../src/record/record.js';
-import { appendKey, putKey } from '../../src/record/record-key.js';
-import { anyVersion, fromHex, hex, utf8, version } from '../support/bytes.js';
+} from '../../src/record/record.ts';
+import { appendKey, putKey } from '../../src/record/record-key.ts';
+import { anyVersion, fromHex, hex, utf8, version } from '../support/bytes.ts';
 
 // format, flags | counter | origin | timeMs | value
 const GOLDEN = fromHex('0100' + '0000010000000412' + '0123456789abcdef' + '0000018bcfe5687b' + '68656c6c6f');

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { MendlogError } from '../../src/errors/mendlog-error.js';
+import { MendlogError } from '../../src/errors/mendlog-error.ts';
 import {
   compareVersions,
   formatVersion,
@@ -14,8 +14,8 @@ import {
   VERSION_LOWEST,
   type Version,
   writeVersion,
-} from '../../src/record/version.js';
-import { anyVersion, hex, version } from '../support/bytes.js';
+} from '../../src/record/version.ts';
+import { anyVersion, hex, version } from '../support/bytes.ts';
 
 function encoded(version: Version): Uint8Array {
   const bytes = new Uint8Array(VERSION_BYTES);

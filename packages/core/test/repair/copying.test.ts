@@ -1,8 +1,8 @@
 // The pure rules for copying records between replicas: page sizes, range reservations and the healing rate limit.
 import { expect, test } from 'vitest';
-import { HealingRate } from '../../src/repair/copying/healing-rate.js';
-import { PageSize } from '../../src/repair/copying/page-size.js';
-import { RangeReservations, RESERVATION_MS } from '../../src/repair/copying/range-reservations.js';
+import { HealingRate } from '../../src/repair/copying/healing-rate.ts';
+import { PageSize } from '../../src/repair/copying/page-size.ts';
+import { RangeReservations, RESERVATION_MS } from '../../src/repair/copying/range-reservations.ts';
 
 test('page size: it follows the link, within bounds', () => {
   const size = new PageSize();

@@ -1,25 +1,25 @@
 // The exchange that compares many partitions with a peer at once. It copies small ones whole, in both directions, and
 // leaves the others to anti-entropy sessions.
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { packItems } from '../../src/protocol/packed.js';
-import { encodeFrame } from '../../src/record/record.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { packItems } from '../../src/protocol/packed.ts';
+import { encodeFrame } from '../../src/record/record.ts';
 import {
   Exchange,
   type ExchangeOutcome,
   type ExchangeStep,
   type MovedPartition,
-} from '../../src/repair/anti-entropy/exchange.js';
+} from '../../src/repair/anti-entropy/exchange.ts';
 import {
   checkSnapshots,
   hasAllRecords,
   type PartitionSnapshot,
   partitionSnapshots,
   replicaSummary,
-} from '../../src/repair/anti-entropy/partition-snapshots.js';
-import { utf8, version } from '../support/bytes.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+} from '../../src/repair/anti-entropy/partition-snapshots.ts';
+import { utf8, version } from '../support/bytes.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 const frame = (counter: number, value = 'value') =>
   encodeFrame({ version: version(counter), timeMs: 1, value: utf8(value) });

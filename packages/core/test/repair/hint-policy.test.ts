@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { HintState } from '../../src/ports/stored/repair.js';
-import { decideHint, HINT_POLICY_DEFAULT, hintAfterFailure } from '../../src/repair/hints/hint-policy.js';
+import type { HintState } from '../../src/ports/stored/repair.ts';
+import { decideHint, HINT_POLICY_DEFAULT, hintAfterFailure } from '../../src/repair/hints/hint-policy.ts';
 
 const policy = { expiryMs: 10_000, attemptsMax: 3, backoffMs: 100, backoffMaxMs: 250 };
 const fresh: HintState = { createdAtMs: 1_000, attempts: 0, nextAttemptAtMs: 0 };

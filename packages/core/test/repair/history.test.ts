@@ -13,7 +13,7 @@ import {
   withDepartures,
   withOpenOutages,
   withSharedDowntimes,
-} from '../../src/repair/index.js';
+} from '../../src/repair/index.ts';
 
 const counts = (records: number, partitionId = 'logs') => [{ partitionId, records, bytes: 100 * records }];
 const threeLogs = () => ({

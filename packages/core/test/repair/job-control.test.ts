@@ -9,10 +9,10 @@ import {
   JobHolds,
   type PartitionHold,
   wasDropped,
-} from '../../src/repair/anti-entropy/job-holds.js';
-import { JobList } from '../../src/repair/anti-entropy/job-list.js';
-import { JobMeter } from '../../src/repair/anti-entropy/job-meter.js';
-import { newJob } from '../../src/repair/anti-entropy/job-order.js';
+} from '../../src/repair/anti-entropy/job-holds.ts';
+import { JobList } from '../../src/repair/anti-entropy/job-list.ts';
+import { JobMeter } from '../../src/repair/anti-entropy/job-meter.ts';
+import { newJob } from '../../src/repair/anti-entropy/job-order.ts';
 
 test('job meter: a record is fetched once, and sent to each peer that lacks it', () => {
   const meter = new JobMeter();

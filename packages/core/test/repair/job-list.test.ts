@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Job } from '../../src/ports/stored/repair.js';
-import { JobList } from '../../src/repair/anti-entropy/job-list.js';
-import { newJob } from '../../src/repair/anti-entropy/job-order.js';
-import { jobCancelled, jobStarted } from '../../src/repair/anti-entropy/job-states.js';
+import type { Job } from '../../src/ports/stored/repair.ts';
+import { JobList } from '../../src/repair/anti-entropy/job-list.ts';
+import { newJob } from '../../src/repair/anti-entropy/job-order.ts';
+import { jobCancelled, jobStarted } from '../../src/repair/anti-entropy/job-states.ts';
 
 const job = (id: string, partition: string): Job =>
   newJob({ id, partition, nodes: ['n1', 'n2'], reason: 'scheduled' }, 1);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Job } from '../../src/ports/stored/repair.js';
-import { JOB_PRIORITIES, newJob, nextJobs } from '../../src/repair/anti-entropy/job-order.js';
+import type { Job } from '../../src/ports/stored/repair.ts';
+import { JOB_PRIORITIES, newJob, nextJobs } from '../../src/repair/anti-entropy/job-order.ts';
 import {
   isJobDue,
   JOB_POLICY,
@@ -10,7 +10,7 @@ import {
   jobFailed,
   jobLeft,
   jobStarted,
-} from '../../src/repair/anti-entropy/job-states.js';
+} from '../../src/repair/anti-entropy/job-states.ts';
 
 const job = (id: string, changes: Partial<Job> = {}): Job => ({
   ...newJob({ id, partition: 'orders', nodes: ['n1', 'n2'], reason: 'scheduled' }, 100),

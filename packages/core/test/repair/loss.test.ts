@@ -1,7 +1,7 @@
 // The pure rules for reporting data loss: which partitions may miss writes, how losses are identified, and the bounds
 // of the loss record.
 import { expect, test } from 'vitest';
-import { rankedMembers } from '../../src/index.js';
+import { rankedMembers } from '../../src/index.ts';
 import {
   corruptionId,
   isDescribedBy,
@@ -12,7 +12,7 @@ import {
   lossEntry,
   withCorruption,
   withLossEntry,
-} from '../../src/repair/index.js';
+} from '../../src/repair/index.ts';
 
 const NODES = ['a', 'b', 'c', 'd', 'e'];
 const subsetsOf = (items: string[]) =>

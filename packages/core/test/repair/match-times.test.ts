@@ -1,6 +1,6 @@
 // The report of when a replica's partitions last matched those of its peers.
 import { expect, test } from 'vitest';
-import { MatchTimes } from '../../src/repair/index.js';
+import { MatchTimes } from '../../src/repair/index.ts';
 
 test('match times: a report names 10,000 partitions that are behind, and vouches for nothing if there are more', () => {
   const times = new MatchTimes();

@@ -1,13 +1,13 @@
 // Range streaming in anti-entropy: a range of which a replica lacks most records is copied page by page, without
 // comparing the records first.
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { itemsOf, packItems } from '../../src/protocol/packed.js';
-import { encodeFrame, frameVersion } from '../../src/record/record.js';
-import { missingRanges, RANGE_ROWS, streamedPage } from '../../src/repair/anti-entropy/missing-ranges.js';
-import { version } from '../support/bytes.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { itemsOf, packItems } from '../../src/protocol/packed.ts';
+import { encodeFrame, frameVersion } from '../../src/record/record.ts';
+import { missingRanges, RANGE_ROWS, streamedPage } from '../../src/repair/anti-entropy/missing-ranges.ts';
+import { version } from '../support/bytes.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 /** Counters that one row of the level covers. */
 const SPAN = 64_000;

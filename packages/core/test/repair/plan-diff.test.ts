@@ -2,8 +2,8 @@
 // sketch, and with how many sketch symbols.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { type DifferingSegment, planDiff, symbolsAfter } from '../../src/repair/anti-entropy/plan-diff.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { type DifferingSegment, planDiff, symbolsAfter } from '../../src/repair/anti-entropy/plan-diff.ts';
 
 const SYMBOL_BYTES = 21;
 const ENTRY_BYTES = 32;

@@ -1,8 +1,8 @@
 // Replay planning: a problem with one hint must not block the others.
 import { expect, test } from 'vitest';
-import { hintOf } from '../../src/conformance/hint-cases.js';
-import type { StoredHintBatch } from '../../src/ports/store.js';
-import { planReplay } from '../../src/repair/hints/replay-plan.js';
+import { hintOf } from '../../src/conformance/hint-cases.ts';
+import type { StoredHintBatch } from '../../src/ports/store.ts';
+import { planReplay } from '../../src/repair/hints/replay-plan.ts';
 
 const policy = { expiryMs: 10_000, attemptsMax: 3, backoffMs: 100, backoffMaxMs: 250 };
 const createdAtMs = 1000;

@@ -4,9 +4,9 @@ import {
   framesOf,
   PAGE_BYTES_MAX,
   type RangeStore,
-} from '../../src/quorum/range-reads/serve-range-request.js';
-import { encodeFrame, frameVersion } from '../../src/record/record.js';
-import { compareVersions, formatVersion, type Version } from '../../src/record/version.js';
+} from '../../src/quorum/range-reads/serve-range-request.ts';
+import { encodeFrame, frameVersion } from '../../src/record/record.ts';
+import { compareVersions, formatVersion, type Version } from '../../src/record/version.ts';
 
 const VALUE_BYTES = 64 * 1024;
 const RECORDS = 200;

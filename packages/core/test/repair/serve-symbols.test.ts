@@ -1,14 +1,14 @@
 // The replica's side of a sketch comparison: serving sketch symbols, and the records that the peer then asks for.
 // Work between yields is bounded, and responses are consistent.
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import type { VersionRange } from '../../src/protocol/listing.js';
-import { packRecordItems, unpackRecordItems } from '../../src/protocol/record-items.js';
-import { serveItems, unreadItems } from '../../src/repair/anti-entropy/serve-items.js';
-import { heldRecords, serveSymbols } from '../../src/repair/anti-entropy/serve-symbols.js';
-import { version } from '../support/bytes.js';
-import { entry, listing, tag } from '../support/listings.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import type { VersionRange } from '../../src/protocol/listing.ts';
+import { packRecordItems, unpackRecordItems } from '../../src/protocol/record-items.ts';
+import { serveItems, unreadItems } from '../../src/repair/anti-entropy/serve-items.ts';
+import { heldRecords, serveSymbols } from '../../src/repair/anti-entropy/serve-symbols.ts';
+import { version } from '../support/bytes.ts';
+import { entry, listing, tag } from '../support/listings.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 /** A store that holds one record a counter up to some, of one tag, and counts what is listed. */
 function endlessStore(head: number) {

@@ -1,14 +1,14 @@
 // Sessions that compare segments by sketches: exact where they decode, and no worse than listings where they do not.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { CELL_BYTES, ROW_BYTES, symbolsBytesMax } from '../../src/digest/kernel.js';
-import { LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.js';
-import { formatVersion, type Version } from '../../src/record/version.js';
-import { SegmentRound } from '../../src/repair/anti-entropy/segment-round.js';
-import { listing } from '../support/listings.js';
-import { MemoryReplica, type Peer, peerWith, record, runSession } from '../support/memory-replica.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { CELL_BYTES, ROW_BYTES, symbolsBytesMax } from '../../src/digest/kernel.ts';
+import { LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.ts';
+import { formatVersion, type Version } from '../../src/record/version.ts';
+import { SegmentRound } from '../../src/repair/anti-entropy/segment-round.ts';
+import { listing } from '../support/listings.ts';
+import { MemoryReplica, type Peer, peerWith, record, runSession } from '../support/memory-replica.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 const counters = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
 const countersOf = (versions: readonly Version[]) => versions.map(({ counter }) => counter);

@@ -1,15 +1,15 @@
 // Anti-entropy sessions: they find and move exactly the difference, at a cost that follows it, and always end.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
-import { ROW_BYTES } from '../../src/digest/kernel.js';
-import { allRows, DIGEST_LAYOUT } from '../../src/digest/layout.js';
-import { MendlogError } from '../../src/errors/mendlog-error.js';
-import { compareTags, LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.js';
-import { formatVersion, type Version } from '../../src/record/version.js';
-import { AntiEntropySession, type SessionStep } from '../../src/repair/anti-entropy/session.js';
-import { version } from '../support/bytes.js';
-import { entry, listing, tag } from '../support/listings.js';
+import { LIMITS } from '../../src/common/limits.ts';
+import { ROW_BYTES } from '../../src/digest/kernel.ts';
+import { allRows, DIGEST_LAYOUT } from '../../src/digest/layout.ts';
+import { MendlogError } from '../../src/errors/mendlog-error.ts';
+import { compareTags, LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.ts';
+import { formatVersion, type Version } from '../../src/record/version.ts';
+import { AntiEntropySession, type SessionStep } from '../../src/repair/anti-entropy/session.ts';
+import { version } from '../support/bytes.ts';
+import { entry, listing, tag } from '../support/listings.ts';
 import {
   indexedRows,
   MemoryReplica,
@@ -17,8 +17,8 @@ import {
   peerWith,
   record,
   runSession,
-} from '../support/memory-replica.js';
-import { oracleKernel } from '../support/oracle-kernel.js';
+} from '../support/memory-replica.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 const ONLY_COUNTS = { onlyCounts: true };
 const SEGMENT = DIGEST_LAYOUT.segmentSize;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { CELL_BYTES, symbolsBytesMax } from '../../src/digest/kernel.js';
-import { SketchDecoder } from '../../src/repair/anti-entropy/sketch-decoder.js';
-import { oracleKernel as kernel } from '../support/oracle-kernel.js';
+import { CELL_BYTES, symbolsBytesMax } from '../../src/digest/kernel.ts';
+import { SketchDecoder } from '../../src/repair/anti-entropy/sketch-decoder.ts';
+import { oracleKernel as kernel } from '../support/oracle-kernel.ts';
 
 const SYMBOLS = 40;
 

@@ -1,16 +1,16 @@
 // The state machine that purges tombstones: the steps that it requests, and that it purges nothing until the digests
 // of all replicas match.
 import { describe, expect, test } from 'vitest';
-import { frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.js';
-import { MemoryStore } from '../../src/memory-store/memory-store.js';
-import { putKey } from '../../src/record/record-key.js';
-import { prefixDigest } from '../../src/repair/anti-entropy/prefix-digest.js';
+import { frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.ts';
+import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { putKey } from '../../src/record/record-key.ts';
+import { prefixDigest } from '../../src/repair/anti-entropy/prefix-digest.ts';
 import {
   type PurgeDigest,
   type PurgeStep,
   TombstonePurge,
-} from '../../src/repair/anti-entropy/tombstone-purge.js';
-import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+} from '../../src/repair/anti-entropy/tombstone-purge.ts';
+import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 
 const NODES = ['a', 'b', 'c'];
 

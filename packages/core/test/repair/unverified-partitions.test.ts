@@ -5,7 +5,7 @@ import {
   type ReplicaVerdict,
   UnverifiedPartitions,
   VERIFIED_MAX,
-} from '../../src/repair/anti-entropy/unverified-partitions.js';
+} from '../../src/repair/anti-entropy/unverified-partitions.ts';
 
 /** The rounds in which a repair is asked for. */
 function repairs(rounds: number, verdictOf: (round: number) => ReplicaVerdict): number[] {

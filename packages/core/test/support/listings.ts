@@ -4,14 +4,14 @@ import {
   type Listing,
   type ListingEntry,
   type VersionRange,
-} from '../../src/protocol/listing.js';
+} from '../../src/protocol/listing.ts';
 import {
   VERSION_BYTES,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type Version,
   writeVersion,
-} from '../../src/record/version.js';
+} from '../../src/record/version.ts';
 
 /** A range that holds every version. */
 export const everything = (limit = 100): VersionRange => ({

@@ -1,17 +1,17 @@
 // A model replica that stores only versions and record hashes, and a driver that runs an anti-entropy session between
 // two of them and counts what they send.
 
-import { INDEXED_ROW_BYTES, ROW_BYTES, TAG_BYTES } from '../../src/digest/kernel.js';
-import { type IndexRange, rowIndexOf } from '../../src/digest/layout.js';
+import { INDEXED_ROW_BYTES, ROW_BYTES, TAG_BYTES } from '../../src/digest/kernel.ts';
+import { type IndexRange, rowIndexOf } from '../../src/digest/layout.ts';
 import {
   compareTags,
   type Listing,
   type ListingEntry,
   type VersionRange,
-} from '../../src/protocol/listing.js';
-import { hasPrefix, type RecordItem } from '../../src/protocol/record-items.js';
-import { encodeFrame } from '../../src/record/record.js';
-import { compareVersions, formatVersion, type Version } from '../../src/record/version.js';
+} from '../../src/protocol/listing.ts';
+import { hasPrefix, type RecordItem } from '../../src/protocol/record-items.ts';
+import { encodeFrame } from '../../src/record/record.ts';
+import { compareVersions, formatVersion, type Version } from '../../src/record/version.ts';
 import {
   type HeldRecords,
   type HeldRequest,
@@ -19,16 +19,16 @@ import {
   type SymbolsRequest,
   type SymbolsResponse,
   serveSymbols,
-} from '../../src/repair/anti-entropy/serve-symbols.js';
+} from '../../src/repair/anti-entropy/serve-symbols.ts';
 import {
   AntiEntropySession,
   type ReplicaSummary,
   type SessionOutcome,
   type SessionStep,
-} from '../../src/repair/anti-entropy/session.js';
-import { utf8, version } from './bytes.js';
-import { listing } from './listings.js';
-import { oracleKernel } from './oracle-kernel.js';
+} from '../../src/repair/anti-entropy/session.ts';
+import { utf8, version } from './bytes.ts';
+import { listing } from './listings.ts';
+import { oracleKernel } from './oracle-kernel.ts';
 
 const KEY = new Uint8Array(32).fill(7);
 

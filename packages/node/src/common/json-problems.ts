@@ -2,7 +2,7 @@
 // Node.js loads the package's UMD build, because its ES modules omit file extensions. Bundlers cannot follow the UMD
 // build's require() calls, so they must leave the package external, like the native dependencies.
 import { type JSONVisitor, printParseErrorCode, visit } from 'jsonc-parser';
-import { isObject } from './is-object.js';
+import { isObject } from './is-object.ts';
 
 /** The longest input that is diagnosed. Anything longer is machine-generated, and not worth the time. */
 export const TYPED_CHARACTERS_MAX = 100_000;

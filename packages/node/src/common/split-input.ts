@@ -13,7 +13,7 @@ import {
   skipSpace,
   TO_CLOSING,
   valueEnd,
-} from './json-values.js';
+} from './json-values.ts';
 
 export interface Layout {
   /** `objects` are lines too, except that JSON objects may be indented, or follow each other without a line break. */

@@ -1,6 +1,6 @@
 /** Logs each of a fixed set of warnings at most once in ten seconds, however often callers cause it. */
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from './log.js';
+import type { Log } from './log.ts';
 
 const INTERVAL_MS = 10_000;
 

@@ -3,7 +3,7 @@
 import { type ClusterFitness, isBroken, linkTo } from '@mendlog/core/cluster';
 import { canFailOver, majorityOf } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
-import { needsOnlyMajority } from '../protocol/call-routing.js';
+import { needsOnlyMajority } from '../protocol/call-routing.ts';
 
 export interface BypassOptions {
   readonly self: string;

@@ -1,7 +1,7 @@
 /** Chooses the replica that coordinates a partition's calls, and leads its repairs, purges and retention. */
 import { MendlogError } from '@mendlog/core';
-import type { Peers } from './peers.js';
-import type { Placement } from './placement.js';
+import type { Peers } from './peers.ts';
+import type { Placement } from './placement.ts';
 
 /**
  * Returns the first healthy replica in order of preference, which may be this node, or undefined if none is alive.

@@ -12,10 +12,10 @@ import { toMendlogError } from '@mendlog/core';
 import { type ClockReading, type ClocksApart, ClusterClock, CommonTime } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../common/log.js';
-import type { ClockNote } from '../protocol/heartbeat-messages.js';
-import type { MembershipView } from './membership-view.js';
-import type { Peers } from './peers.js';
+import type { Log } from '../common/log.ts';
+import type { ClockNote } from '../protocol/heartbeat-messages.ts';
+import type { MembershipView } from './membership-view.ts';
+import type { Peers } from './peers.ts';
 
 export interface ClocksOptions {
   readonly runtime: Runtime;

@@ -2,13 +2,13 @@
 
 import type { DigestKernel, Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../common/log.js';
-import type { ReplicationMetrics } from '../ports/metrics.js';
-import type { Clocks } from './clocks.js';
-import type { DiskMonitor } from './disk-monitor.js';
-import type { MembershipView } from './membership-view.js';
-import type { Peers } from './peers.js';
-import type { Placement } from './placement.js';
+import type { Log } from '../common/log.ts';
+import type { ReplicationMetrics } from '../ports/metrics.ts';
+import type { Clocks } from './clocks.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+import type { MembershipView } from './membership-view.ts';
+import type { Peers } from './peers.ts';
+import type { Placement } from './placement.ts';
 
 /** Names some of the parts, as in `CommonParts<'runtime' | 'store'>`. */
 export type CommonParts<Name extends keyof Parts> = Pick<Parts, Name>;

@@ -6,8 +6,8 @@
 
 import { toMendlogError } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
-import { epochCalls, type PeerCallTable } from '../protocol/peer-procedures.js';
-import type { MembershipView } from './membership-view.js';
+import { epochCalls, type PeerCallTable } from '../protocol/peer-procedures.ts';
+import type { MembershipView } from './membership-view.ts';
 
 type Send = (input: object, options?: CallOptions) => Promise<unknown>;
 type Handler = (input: { readonly epoch?: number }, caller: never) => unknown;

@@ -3,8 +3,8 @@
  * includes that epoch's membership.
  */
 import type { z } from 'zod';
-import type { EpochRequest, EpochResponse } from '../protocol/membership-messages.js';
-import type { MembershipView } from './membership-view.js';
+import type { EpochRequest, EpochResponse } from '../protocol/membership-messages.ts';
+import type { MembershipView } from './membership-view.ts';
 
 interface Gossiper {
   readonly self: string;

@@ -1,6 +1,6 @@
 /** Knows which peers can store erasers, as their heartbeat responses say. A custom storage engine may not. */
 import { type CompleteStore, MendlogError } from '@mendlog/core';
-import type { Heartbeat } from '../protocol/heartbeat-messages.js';
+import type { Heartbeat } from '../protocol/heartbeat-messages.ts';
 
 export class EraserSupport {
   /** The IDs of the other members. */

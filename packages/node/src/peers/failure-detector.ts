@@ -4,7 +4,7 @@
  * Silence is counted in heartbeat intervals rather than time: after this process was paused, only one interval ends
  * before the responses that arrived in the meantime are read.
  */
-import { SERVER_DEFAULTS } from '../settings/server-settings.js';
+import { SERVER_DEFAULTS } from '../settings/server-settings.ts';
 
 export interface FailureTimeouts {
   /** The interval between heartbeats. */

@@ -39,12 +39,12 @@ import {
 import type { ReplicaSet } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../common/log.js';
-import type { Heartbeat } from '../protocol/heartbeat-messages.js';
-import { Bypass, type BypassOptions } from './bypass.js';
-import type { DiskMonitor } from './disk-monitor.js';
-import { LoopLag } from './loop-lag.js';
-import { PauseMeter } from './pause-meter.js';
+import type { Log } from '../common/log.ts';
+import type { Heartbeat } from '../protocol/heartbeat-messages.ts';
+import { Bypass, type BypassOptions } from './bypass.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+import { LoopLag } from './loop-lag.ts';
+import { PauseMeter } from './pause-meter.ts';
 
 export interface WatchedPeer {
   readonly id: string;

@@ -16,9 +16,9 @@ import {
   layoutChange,
   layoutText,
 } from '@mendlog/core/cluster';
-import type { Log } from '../common/log.js';
-import type { StoragePorts } from '../ports/ports.js';
-import type { Peers } from './peers.js';
+import type { Log } from '../common/log.ts';
+import type { StoragePorts } from '../ports/ports.ts';
+import type { Peers } from './peers.ts';
 
 /**
  * Compares the configured layout with the one that the store has recorded, and updates that record. Rejects with

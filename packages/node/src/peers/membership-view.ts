@@ -17,7 +17,7 @@ import { type MembershipNote, MendlogError } from '@mendlog/core';
 import { type Membership, membersOf, type Roster } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { InFlight } from '../common/in-flight.js';
+import { InFlight } from '../common/in-flight.ts';
 
 export interface MembershipViewOptions {
   readonly runtime: Runtime;

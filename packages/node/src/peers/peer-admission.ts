@@ -9,9 +9,9 @@
 
 import { MendlogError } from '@mendlog/core';
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
-import type { Log } from '../common/log.js';
-import type { HeartbeatRequest } from '../protocol/heartbeat-messages.js';
-import type { Peers } from './peers.js';
+import type { Log } from '../common/log.ts';
+import type { HeartbeatRequest } from '../protocol/heartbeat-messages.ts';
+import type { Peers } from './peers.ts';
 
 export interface PeerAdmissionOptions {
   readonly peers: Peers;

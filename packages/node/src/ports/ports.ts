@@ -3,9 +3,9 @@
 import type { DigestKernel, Lineage, NodeNotes, Store } from '@mendlog/core';
 import type { LossStorage } from '@mendlog/core/repair';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import type { Log } from '../common/log.js';
-import type { ReplicationMetrics } from './metrics.js';
-import type { ReplicationObserver } from './observer.js';
+import type { Log } from '../common/log.ts';
+import type { ReplicationMetrics } from './metrics.ts';
+import type { ReplicationObserver } from './observer.ts';
 
 export interface StoragePorts {
   readonly store: Store;

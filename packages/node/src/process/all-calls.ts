@@ -1,15 +1,15 @@
 /** The whole API of a node or gateway: the replica's calls and routes, and those of the extensions. */
 
-import { t } from '../api/calls/call-pipeline.js';
-import { declarationsOf } from '../api/calls/handler-table.js';
-import type { ReplicaBinaryCalls, ReplicaJsonCalls } from '../api/calls/replica-calls.js';
-import { replicaBinaryCalls, replicaJsonCalls } from '../api/calls/replica-calls.js';
-import { RouteTable } from '../api/http/find-route.js';
-import type { Api } from '../api/http/request-router.js';
-import { restRoutes } from '../api/http/routes.js';
-import { type ApiServer, type ApiServerOptions, createHttpServer } from '../api/http/server.js';
-import type { CallsOf } from '../protocol/handler-types.js';
-import * as extensions from './extensions.js';
+import { t } from '../api/calls/call-pipeline.ts';
+import { declarationsOf } from '../api/calls/handler-table.ts';
+import type { ReplicaBinaryCalls, ReplicaJsonCalls } from '../api/calls/replica-calls.ts';
+import { replicaBinaryCalls, replicaJsonCalls } from '../api/calls/replica-calls.ts';
+import { RouteTable } from '../api/http/find-route.ts';
+import type { Api } from '../api/http/request-router.ts';
+import { restRoutes } from '../api/http/routes.ts';
+import { type ApiServer, type ApiServerOptions, createHttpServer } from '../api/http/server.ts';
+import type { CallsOf } from '../protocol/handler-types.ts';
+import * as extensions from './extensions.ts';
 
 const { records, partitions, ...otherCalls } = replicaJsonCalls;
 const { search, ...otherExtensionCalls } = extensions.jsonCalls;

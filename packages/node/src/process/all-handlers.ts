@@ -1,19 +1,19 @@
 /** Joins the handlers of the replica and of the extensions, for a node, a gateway and a token. */
 
 import { ALL_GRANTS } from '@mendlog/core/cluster';
-import { replicaForToken, withWatchedTail } from '../api/calls/authorization/authorized-handlers.js';
-import { authorizedRecords, type RecordParts } from '../api/calls/authorization/authorized-records.js';
-import { scopedHandler } from '../api/calls/authorization/scoped-handler.js';
-import type { Nodes } from '../api/calls/cluster-nodes.js';
-import { routedOnGateway, routedOnNode } from '../api/calls/forwarding.js';
-import type { ClientCalls, HandlersOf, SomeHandlers } from '../api/calls/handler-table.js';
-import { entryOf, withDerivedHandlers } from '../api/calls/handler-table.js';
-import { type NodeState, replicaOnNode } from '../api/calls/node-handlers.js';
-import type { Identity } from '../protocol/identity.js';
-import { peerHandlers } from '../replica/peer-handlers/all-handlers.js';
-import type { Replica } from '../replica/replica-lifecycle.js';
-import { binaryCalls, type NodeCalls } from './all-calls.js';
-import * as extensions from './extensions.js';
+import { replicaForToken, withWatchedTail } from '../api/calls/authorization/authorized-handlers.ts';
+import { authorizedRecords, type RecordParts } from '../api/calls/authorization/authorized-records.ts';
+import { scopedHandler } from '../api/calls/authorization/scoped-handler.ts';
+import type { Nodes } from '../api/calls/cluster-nodes.ts';
+import { routedOnGateway, routedOnNode } from '../api/calls/forwarding.ts';
+import type { ClientCalls, HandlersOf, SomeHandlers } from '../api/calls/handler-table.ts';
+import { entryOf, withDerivedHandlers } from '../api/calls/handler-table.ts';
+import { type NodeState, replicaOnNode } from '../api/calls/node-handlers.ts';
+import type { Identity } from '../protocol/identity.ts';
+import { peerHandlers } from '../replica/peer-handlers/all-handlers.ts';
+import type { Replica } from '../replica/replica-lifecycle.ts';
+import { binaryCalls, type NodeCalls } from './all-calls.ts';
+import * as extensions from './extensions.ts';
 
 const { peer: _, ...clientCalls } = binaryCalls;
 

@@ -1,8 +1,8 @@
 /** `createGateway`: loads the gateway's code on first use. */
 import { lazyModule } from '@mendlog/transport/file-descriptors';
-import type { Gateway, GatewayOptions } from './gateway/gateway.js';
+import type { Gateway, GatewayOptions } from './gateway/gateway.ts';
 
-const loadGateway = /* @__PURE__ */ lazyModule(() => import('./gateway/gateway.js'));
+const loadGateway = /* @__PURE__ */ lazyModule(() => import('./gateway/gateway.ts'));
 
 /**
  * Starts a gateway, which serves the cluster's API but stores no data. Resolves once the gateway is

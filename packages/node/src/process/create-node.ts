@@ -2,17 +2,17 @@
 
 import { checkNames, MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
-import { ownAccessMode } from '../api/access/access-mode.js';
-import { handlerFactory } from '../api/http/mounted-handler.js';
-import { API } from './all-calls.js';
-import { checkNodeOptions } from './config/check-node-options.js';
-import type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
-import type { HostedNode, MendlogNode } from './lifecycle/mendlog-node.js';
-import { nodeHealth, nodeReady } from './lifecycle/node-health.js';
-import { startWorkerNode } from './worker/worker-node.js';
+import { ownAccessMode } from '../api/access/access-mode.ts';
+import { handlerFactory } from '../api/http/mounted-handler.ts';
+import { API } from './all-calls.ts';
+import { checkNodeOptions } from './config/check-node-options.ts';
+import type { LoneNodeOptions, NodeOptions } from './config/node-options.ts';
+import type { HostedNode, MendlogNode } from './lifecycle/mendlog-node.ts';
+import { nodeHealth, nodeReady } from './lifecycle/node-health.ts';
+import { startWorkerNode } from './worker/worker-node.ts';
 
 /** Storage, replication and metrics are loaded only by a thread that runs a node. */
-const loadSystemNode = /* @__PURE__ */ lazyModule(() => import('./lifecycle/system-node.js'));
+const loadSystemNode = /* @__PURE__ */ lazyModule(() => import('./lifecycle/system-node.ts'));
 
 /**
  * Starts a node. Resolves once it is listening and a majority of nodes is up and in sync, or after waiting a

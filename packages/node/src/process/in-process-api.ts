@@ -2,35 +2,35 @@
 
 import type { PackedGroup } from '@mendlog/core';
 import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
-import type { Health, Layout, Summary } from '../api/calls/cluster/procedures.js';
-import { valid } from '../api/calls/error-shape.js';
-import type { HintStats, HintsPage } from '../api/calls/hints/procedures.js';
+import type { Health, Layout, Summary } from '../api/calls/cluster/procedures.ts';
+import { valid } from '../api/calls/error-shape.ts';
+import type { HintStats, HintsPage } from '../api/calls/hints/procedures.ts';
 import {
   type Jobs,
   type JobsQuery,
   jobs as jobCalls,
   type Preview,
   type Trigger,
-} from '../api/calls/jobs/procedures.js';
+} from '../api/calls/jobs/procedures.ts';
 import {
   type MembershipPlan,
   type MembershipRequest,
   type MembershipStatus,
   validChange,
-} from '../api/calls/membership/procedures.js';
-import type { Partitions } from '../api/calls/partitions/procedures.js';
+} from '../api/calls/membership/procedures.ts';
+import type { Partitions } from '../api/calls/partitions/procedures.ts';
 import {
   type ProofQuery,
   proof as proofCalls,
   type TreesQuery,
   type VerifyQuery,
-} from '../api/calls/proof/procedures.js';
-import type { MerkleBuild, MerkleComparison } from '../protocol/merkle-messages.js';
-import type { PartitionDetails } from '../protocol/partition-details.js';
-import type { MerkleTreePair, ProofStatus, Verification } from '../protocol/proof-messages.js';
-import type { RecordService } from '../protocol/record-service.js';
-import { LOCAL_CALLER } from '../protocol/request-caller.js';
-import type { NodeHandlers } from './all-handlers.js';
+} from '../api/calls/proof/procedures.ts';
+import type { MerkleBuild, MerkleComparison } from '../protocol/merkle-messages.ts';
+import type { PartitionDetails } from '../protocol/partition-details.ts';
+import type { MerkleTreePair, ProofStatus, Verification } from '../protocol/proof-messages.ts';
+import type { RecordService } from '../protocol/record-service.ts';
+import { LOCAL_CALLER } from '../protocol/request-caller.ts';
+import type { NodeHandlers } from './all-handlers.ts';
 
 /** The calls that a node serves to its peers. */
 export type PeerService = NodeHandlers['peer'];

@@ -10,7 +10,7 @@ import {
   policyOf,
   type Route,
   type Scope,
-} from './call-policy.js';
+} from './call-policy.ts';
 
 export interface BinaryCall<Type extends string, Input extends z.ZodType, Output, R = Route, S = Scope> {
   readonly declared: CallPolicy<Type, R, S> & {

@@ -2,7 +2,7 @@
  * The policy of an RPC: its permissions, routing, priority and auditing. The call pipeline, the forwarding handlers and
  * the handlers for clients with access tokens are derived from it.
  */
-import type { Needs } from './identity.js';
+import type { Needs } from './identity.ts';
 
 export type CallType = 'query' | 'mutation' | 'subscription';
 

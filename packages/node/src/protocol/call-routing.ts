@@ -2,7 +2,7 @@
  * Classifies peer calls: by their priority on a slow link, and by whether they may be abandoned on an unhealthy node.
  */
 import type { Lane } from '@mendlog/transport/socket';
-import type { peer } from './peer-procedures.js';
+import type { peer } from './peer-procedures.ts';
 
 type PeerCallName = keyof typeof peer;
 

@@ -2,7 +2,7 @@
 import { decodePacked, encodePacked, LIMITS, MendlogError } from '@mendlog/core';
 import type { ConditionalWrite } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { AnyWriteLevel, Bytes, Counter, IdempotencyKey, PartitionId } from './schemas.js';
+import { AnyWriteLevel, Bytes, Counter, IdempotencyKey, PartitionId } from './schemas.ts';
 
 const Versions = z.array(z.string().max(40)).max(LIMITS.conditionVersionsMax).readonly();
 const Expected = z.union([z.enum(['absent', 'present']), Versions, z.strictObject({ noneOf: Versions })]);

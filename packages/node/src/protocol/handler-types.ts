@@ -1,8 +1,8 @@
 /** Derives handler and client types from a table of declared RPCs. */
 import type { Mutation, Query, Subscription } from '@mendlog/transport/calls';
 import type { z } from 'zod';
-import type { BinaryCall } from './binary-call.js';
-import type { RequestCaller } from './request-caller.js';
+import type { BinaryCall } from './binary-call.ts';
+import type { RequestCaller } from './request-caller.ts';
 
 interface Json<Type extends string, Input extends z.ZodType, Output extends z.ZodType> {
   readonly declared: { readonly type: Type; readonly input: Input; readonly output: Output };

@@ -11,7 +11,7 @@ import type {
   StorePosition,
 } from '@mendlog/core/repair';
 import type { ReleaseFields } from '@mendlog/transport/previous-release';
-import type { EpochResponse } from './membership-messages.js';
+import type { EpochResponse } from './membership-messages.ts';
 
 /**
  * The heartbeat fields that reveal a store that belongs to another cluster or was rolled back. Missing from nodes

@@ -4,7 +4,7 @@ import { LIMITS } from '@mendlog/core';
 import type { LINK_STATES } from '@mendlog/core/cluster';
 import { ENTRY_KINDS, ENTRY_PARTITIONS_MAX, type HistoryEntry, type NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { Counter, NodeId } from './schemas.js';
+import { Counter, NodeId } from './schemas.ts';
 
 /** A time or duration, bounded so that the sum of two is still a valid date. */
 const Milliseconds = z.number().min(0).max(4e15);

@@ -4,7 +4,7 @@
  */
 import { CANCEL_HOLD_MS, HOLD_STATES } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { Counter, NodeId, PartitionId } from './schemas.js';
+import { Counter, NodeId, PartitionId } from './schemas.ts';
 
 export const HoldShape = z.object({
   partition: PartitionId,

@@ -1,7 +1,7 @@
 /** The API's description of a loss: acknowledged data that is or may be missing from all replicas. */
 import { LOSS_CAUSES, LOSS_STATUSES } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { NodeId } from './schemas.js';
+import { NodeId } from './schemas.ts';
 
 export const LossId = z.string().min(1).max(100);
 

@@ -9,7 +9,7 @@ import {
   type NodeFacts,
 } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import { Counter, NodeId, ReplicationFactor } from './schemas.js';
+import { Counter, NodeId, ReplicationFactor } from './schemas.ts';
 
 export const NodeUrl = z.url({ protocol: /^https?$/ }).max(1000);
 export const NodeIds = z

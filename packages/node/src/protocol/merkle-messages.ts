@@ -1,6 +1,6 @@
 /** The results of building and comparing a partition's Merkle trees. */
 import { z } from 'zod';
-import { Counter, NodeId, PartitionId } from './schemas.js';
+import { Counter, NodeId, PartitionId } from './schemas.ts';
 
 export const MerkleBuild = z.object({
   partitionId: PartitionId,

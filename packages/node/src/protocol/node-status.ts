@@ -5,7 +5,7 @@ import { ASIDE_REASONS } from '@mendlog/core/cluster';
 import type { LimitWarning } from '@mendlog/core/extensions';
 import type { NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { NodeId, PartitionId } from './schemas.js';
+import { NodeId, PartitionId } from './schemas.ts';
 
 export const FailingTasks = z.array(z.object({ task: z.string(), failures: z.int(), error: z.string() }));
 

@@ -2,7 +2,7 @@
 import { decodePacked, encodePacked, type PackedGroup } from '@mendlog/core';
 import type { WriteOptions } from '@mendlog/core/quorum';
 import type { z } from 'zod';
-import type { BatchWriteInput } from './schemas.js';
+import type { BatchWriteInput } from './schemas.ts';
 
 type PackedWrite = z.infer<typeof BatchWriteInput>;
 

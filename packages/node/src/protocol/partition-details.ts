@@ -1,7 +1,7 @@
 /** The partition details that the API returns, and the changes it accepts. */
 import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import { Counter, NodeId, PartitionId } from './schemas.js';
+import { Counter, NodeId, PartitionId } from './schemas.ts';
 
 export const PartitionTotals = z.object({
   partitionId: PartitionId,

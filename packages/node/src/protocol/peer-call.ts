@@ -1,8 +1,8 @@
 /** Declares an RPC between nodes. None is audited: the process that received the client's request does that. */
 import type { z } from 'zod';
-import type { BinaryCall } from './binary-call.js';
-import { type CallType, type PolicyOptions, policyOf } from './call-policy.js';
-import { Counter } from './schemas.js';
+import type { BinaryCall } from './binary-call.ts';
+import { type CallType, type PolicyOptions, policyOf } from './call-policy.ts';
+import { Counter } from './schemas.ts';
 
 interface PeerPolicy extends Partial<Pick<PolicyOptions, 'priority' | 'servedBy'>> {
   /**

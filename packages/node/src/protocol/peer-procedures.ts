@@ -1,14 +1,14 @@
 /** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
-import { catalogCalls } from './peer-calls/catalog-calls.js';
-import { historyCalls } from './peer-calls/history-calls.js';
-import { jobCalls } from './peer-calls/job-calls.js';
-import { membershipCalls } from './peer-calls/membership-calls.js';
-import { readCalls } from './peer-calls/read-calls.js';
-import { repairCalls } from './peer-calls/repair-calls.js';
-import { statusCalls } from './peer-calls/status-calls.js';
-import { tokenCalls } from './peer-calls/token-calls.js';
-import { writeCalls } from './peer-calls/write-calls.js';
+import { catalogCalls } from './peer-calls/catalog-calls.ts';
+import { historyCalls } from './peer-calls/history-calls.ts';
+import { jobCalls } from './peer-calls/job-calls.ts';
+import { membershipCalls } from './peer-calls/membership-calls.ts';
+import { readCalls } from './peer-calls/read-calls.ts';
+import { repairCalls } from './peer-calls/repair-calls.ts';
+import { statusCalls } from './peer-calls/status-calls.ts';
+import { tokenCalls } from './peer-calls/token-calls.ts';
+import { writeCalls } from './peer-calls/write-calls.ts';
 
 /** The replica's peer calls. They share one namespace on the wire, also with those of the extensions. */
 export const peer: typeof statusCalls &

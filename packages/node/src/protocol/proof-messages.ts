@@ -2,8 +2,8 @@
 import { LIMITS } from '@mendlog/core';
 import type { Matched, NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { LossShape } from './loss-messages.js';
-import { Counter, NodeId, PartitionId, Unreachable, VersionText } from './schemas.js';
+import { LossShape } from './loss-messages.ts';
+import { Counter, NodeId, PartitionId, Unreachable, VersionText } from './schemas.ts';
 
 /** Why a replica cannot be shown to equal the others. */
 const Problem = z.enum(['down', 'unresponsive', 'disk stalled', 'recovering', 'corrupt', 'too busy']);

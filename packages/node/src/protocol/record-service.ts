@@ -13,8 +13,8 @@ import type {
 import type { ReadingOptions } from '@mendlog/query';
 import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
 import type { z } from 'zod';
-import type { RequestCaller } from './request-caller.js';
-import type { KeyedAppendInput } from './schemas.js';
+import type { RequestCaller } from './request-caller.ts';
+import type { KeyedAppendInput } from './schemas.ts';
 
 /** The records of one range. `isKnown` is also set if the partition has a catalog entry. */
 export type ReadOutcome = Omit<RangeOutcome, 'next'> & Partial<Pick<RangeOutcome, 'next'>>;

@@ -4,7 +4,7 @@ import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
-import { type Identity, OWNER } from './identity.js';
+import { type Identity, OWNER } from './identity.ts';
 
 /** How a transport reports that the caller has stopped waiting. */
 export interface CallerAbandonment {

@@ -10,7 +10,7 @@ import {
   type WriteLevel,
   type WriteOutcome,
 } from '@mendlog/core/quorum';
-import type { CountedReads, CountedWrites } from '../ports/metrics.js';
+import type { CountedReads, CountedWrites } from '../ports/metrics.ts';
 
 export function countWrites(
   groups: readonly PackedGroup[],

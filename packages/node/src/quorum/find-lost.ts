@@ -12,7 +12,7 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import { framesOf, majorityOf, mergeListings } from '@mendlog/core/quorum';
-import type { CommonParts } from '../peers/common-parts.js';
+import type { CommonParts } from '../peers/common-parts.ts';
 
 interface LostParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly integrity: StoreIntegrity;

@@ -28,10 +28,10 @@ import {
   type WriteLevel,
 } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { RecordService, WrittenGroup } from '../protocol/record-service.js';
-import type { RequestCaller } from '../protocol/request-caller.js';
-import { LOCAL_CALLER } from '../protocol/request-caller.js';
-import { type CoalescingKey, coalescingRequests, type SubmitRequest } from './request-coalescer.js';
+import type { RecordService, WrittenGroup } from '../protocol/record-service.ts';
+import type { RequestCaller } from '../protocol/request-caller.ts';
+import { LOCAL_CALLER } from '../protocol/request-caller.ts';
+import { type CoalescingKey, coalescingRequests, type SubmitRequest } from './request-coalescer.ts';
 
 export interface GroupOptions {
   readonly partition: string;

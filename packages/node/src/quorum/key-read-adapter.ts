@@ -11,16 +11,16 @@ import {
 } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../peers/common-parts.js';
-import type { Peers } from '../peers/peers.js';
-import type { Placement } from '../peers/placement.js';
-import type { ReplicationMetrics } from '../ports/metrics.js';
-import { beforeLookup, lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
-import { timeLeftMs } from '../protocol/request-caller.js';
-import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
-import { gatherReadRepairs, sendReadRepair } from '../repair/send-read-repairs.js';
-import { replicaPorts } from './replica-ports.js';
-import type { TracedWork } from './traced-work.js';
+import type { CommonParts } from '../peers/common-parts.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Placement } from '../peers/placement.ts';
+import type { ReplicationMetrics } from '../ports/metrics.ts';
+import { beforeLookup, lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.ts';
+import { timeLeftMs } from '../protocol/request-caller.ts';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
+import { gatherReadRepairs, sendReadRepair } from '../repair/send-read-repairs.ts';
+import { replicaPorts } from './replica-ports.ts';
+import type { TracedWork } from './traced-work.ts';
 
 export interface KeyReadAdapterOptions extends CommonParts<'runtime' | 'log' | 'store' | 'readTimeoutMs'> {
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'fitness' | 'connectionTo' | 'view'>;

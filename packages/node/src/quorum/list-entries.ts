@@ -14,11 +14,11 @@ import {
   type RecordKey,
 } from '@mendlog/core';
 import { isRepairRefused } from '@mendlog/core/quorum';
-import { KEYS_BYTES_MAX } from '../protocol/packed-outcomes.js';
-import type { EntriesPage, EntriesRange, RequestedLevel } from '../protocol/record-service.js';
-import type { RequestCaller } from '../protocol/request-caller.js';
-import type { NodeCoordinator } from './node-coordinator.js';
-import type { PartitionSurvey } from './partition-survey.js';
+import { KEYS_BYTES_MAX } from '../protocol/packed-outcomes.ts';
+import type { EntriesPage, EntriesRange, RequestedLevel } from '../protocol/record-service.ts';
+import type { RequestCaller } from '../protocol/request-caller.ts';
+import type { NodeCoordinator } from './node-coordinator.ts';
+import type { PartitionSurvey } from './partition-survey.ts';
 
 interface EntriesRequest {
   readonly range: EntriesRange;

@@ -6,7 +6,7 @@
 import type { Loaded } from '@mendlog/core';
 import { type ApplyResult, encodePacked, MendlogError, type PackedGroup, packItems } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { CommonParts } from '../peers/common-parts.js';
+import type { CommonParts } from '../peers/common-parts.ts';
 
 interface LoadParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly placedWrites: { apply(groups: readonly PackedGroup[], hints: []): Promise<ApplyResult> };

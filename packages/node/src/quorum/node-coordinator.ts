@@ -11,13 +11,13 @@ import {
   type WriteOptions,
   type WriteOutcome,
 } from '@mendlog/core/quorum';
-import type { ReplicationMetrics } from '../ports/metrics.js';
-import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.js';
-import type { RequestSettings } from '../settings/node-settings.js';
-import { countReads, countWrites } from './count-outcomes.js';
-import { type KeyReadAdapterOptions, keyReadPorts } from './key-read-adapter.js';
-import { TracedWork } from './traced-work.js';
-import { type WriteAdapterOptions, writePorts } from './write-adapter.js';
+import type { ReplicationMetrics } from '../ports/metrics.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.ts';
+import type { RequestSettings } from '../settings/node-settings.ts';
+import { countReads, countWrites } from './count-outcomes.ts';
+import { type KeyReadAdapterOptions, keyReadPorts } from './key-read-adapter.ts';
+import { TracedWork } from './traced-work.ts';
+import { type WriteAdapterOptions, writePorts } from './write-adapter.ts';
 
 export interface NodeCoordinatorOptions
   extends Pick<RequestSettings, 'readRepair' | 'readRepairChance'>,

@@ -22,15 +22,15 @@ import {
 } from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerCalls, Peers } from '../peers/peers.js';
-import type { Placement } from '../peers/placement.js';
-import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.js';
-import type { RequestedLevel } from '../protocol/record-service.js';
-import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
-import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
-import { callHedged, METADATA_LATE_MS } from './hedged-calls.js';
-import { type FetchOutline, sharingOutlineCalls } from './shared-outlines.js';
-import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ranges.js';
+import type { PeerCalls, Peers } from '../peers/peers.ts';
+import type { Placement } from '../peers/placement.ts';
+import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.ts';
+import type { RequestedLevel } from '../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.ts';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
+import { callHedged, METADATA_LATE_MS } from './hedged-calls.ts';
+import { type FetchOutline, sharingOutlineCalls } from './shared-outlines.ts';
+import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ranges.ts';
 
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;

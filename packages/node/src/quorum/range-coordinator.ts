@@ -9,10 +9,10 @@ import {
   type ReadRepairMode,
 } from '@mendlog/core/quorum';
 import type { Cancellation } from '@mendlog/transport/abandonment';
-import type { ReplicationMetrics } from '../ports/metrics.js';
-import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.js';
-import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.js';
-import { type RangeReadAdapterOptions, rangeReadPorts } from './range-read-adapter.js';
+import type { ReplicationMetrics } from '../ports/metrics.ts';
+import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.ts';
+import { type RangeReadAdapterOptions, rangeReadPorts } from './range-read-adapter.ts';
 
 export interface RangeCoordinatorOptions extends RangeReadAdapterOptions {
   /** The key read coordinator. */

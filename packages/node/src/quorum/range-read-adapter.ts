@@ -12,18 +12,18 @@ import {
 import { Abandonment, type Cancellation } from '@mendlog/transport/abandonment';
 import type { Timer } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../peers/common-parts.js';
-import type { Peers } from '../peers/peers.js';
-import type { Placement } from '../peers/placement.js';
-import type { ReplicationMetrics } from '../ports/metrics.js';
-import { unpackPages } from '../protocol/packed-pages.js';
-import { serveRanges } from '../protocol/range-server.js';
-import { timeLeftMs } from '../protocol/request-caller.js';
-import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
-import { sendReadRepair } from '../repair/send-read-repairs.js';
-import type { RequestSettings } from '../settings/node-settings.js';
-import { replicaPorts } from './replica-ports.js';
-import { sharingDigestCalls } from './shared-digests.js';
+import type { CommonParts } from '../peers/common-parts.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Placement } from '../peers/placement.ts';
+import type { ReplicationMetrics } from '../ports/metrics.ts';
+import { unpackPages } from '../protocol/packed-pages.ts';
+import { serveRanges } from '../protocol/range-server.ts';
+import { timeLeftMs } from '../protocol/request-caller.ts';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
+import { sendReadRepair } from '../repair/send-read-repairs.ts';
+import type { RequestSettings } from '../settings/node-settings.ts';
+import { replicaPorts } from './replica-ports.ts';
+import { sharingDigestCalls } from './shared-digests.ts';
 
 export interface RangeReadAdapterOptions
   extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'>,

@@ -14,7 +14,7 @@ import {
   sendEachAlone,
   sendInParts,
 } from '@mendlog/transport/shared-calls';
-import { combinedCaller, type RequestCaller } from '../protocol/request-caller.js';
+import { combinedCaller, type RequestCaller } from '../protocol/request-caller.ts';
 
 export interface CoalescingKey<Level extends WriteLevel> {
   readonly partition: string;

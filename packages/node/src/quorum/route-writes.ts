@@ -1,9 +1,9 @@
 import { isDraining, MendlogError, type PackedGroup, reasonOf, toMendlogError } from '@mendlog/core';
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../peers/peers.js';
-import { FORWARDS_MAX, missesLiveReplicas } from './reroute.js';
-import { splitByNode } from './split-by-node.js';
+import type { Peers } from '../peers/peers.ts';
+import { FORWARDS_MAX, missesLiveReplicas } from './reroute.ts';
+import { splitByNode } from './split-by-node.ts';
 
 export interface WriteRoutes<Group extends PackedGroup> {
   /** Returns the node that should coordinate writes to the partition. Throws if no replica can. */

@@ -16,11 +16,11 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.js';
-import type { RequestCaller } from '../protocol/request-caller.js';
-import type { PartitionSurvey } from './partition-survey.js';
-import type { RangeCoordinator } from './range-coordinator.js';
-import { clipped } from './time-ranges.js';
+import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.ts';
+import type { RequestCaller } from '../protocol/request-caller.ts';
+import type { PartitionSurvey } from './partition-survey.ts';
+import type { RangeCoordinator } from './range-coordinator.ts';
+import { clipped } from './time-ranges.ts';
 
 const READ_RECORDS = 1000;
 /** The maximum number of reads per page, however few of their records match. */

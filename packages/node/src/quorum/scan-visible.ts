@@ -3,7 +3,7 @@
  * so the scan reads on with larger pages; otherwise a caller with a small limit would get many empty pages.
  */
 import { frameVersion, LIMITS, type VersionRange, withoutErasers } from '@mendlog/core';
-import type { ReadOutcome } from '../protocol/record-service.js';
+import type { ReadOutcome } from '../protocol/record-service.ts';
 
 const READS_MAX = 8;
 

@@ -3,8 +3,8 @@ import { MendlogError } from '@mendlog/core';
 import type { RangeDigest } from '@mendlog/core/quorum';
 import type { Cancellation } from '@mendlog/transport/abandonment';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import type { Peers } from '../peers/peers.js';
-import type { DigestsOutcome, DigestsRequest } from '../protocol/peer-calls/read-calls.js';
+import type { Peers } from '../peers/peers.ts';
+import type { DigestsOutcome, DigestsRequest } from '../protocol/peer-calls/read-calls.ts';
 
 interface CallOptions {
   readonly signal: Cancellation;

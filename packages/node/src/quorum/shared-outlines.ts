@@ -6,9 +6,9 @@
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Outline, OutlineRequest } from '@mendlog/query';
 import { atIterationEnd, SharedCalls } from '@mendlog/transport/shared-calls';
-import type { CommonParts } from '../peers/common-parts.js';
-import type { Peers } from '../peers/peers.js';
-import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.js';
+import type { CommonParts } from '../peers/common-parts.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.ts';
 
 interface OutlineSources extends CommonParts<'runtime' | 'readTimeoutMs'> {
   readonly peers: Pick<Peers, 'connectionTo'>;

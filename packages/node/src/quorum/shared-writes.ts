@@ -3,7 +3,7 @@ import { LIMITS, type PackedGroup } from '@mendlog/core';
 import { isRepeatableWrite, levelText, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import type { CallOptions } from '@mendlog/transport/calls';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { combinedCaller, forwardedFor, type RequestCaller } from '../protocol/request-caller.js';
+import { combinedCaller, forwardedFor, type RequestCaller } from '../protocol/request-caller.ts';
 
 export type SendWrite = (
   nodeId: string,

@@ -12,16 +12,16 @@ import {
 import { type Coordinator, isRepeatableWrite, type WritePorts } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../common/log.js';
-import type { Peers } from '../peers/peers.js';
-import type { Placement } from '../peers/placement.js';
-import type { Acknowledgement, RunPosition } from '../protocol/heartbeat-messages.js';
-import { timeLeftMs } from '../protocol/request-caller.js';
-import { adoptTrim } from '../repair/anti-entropy/adopt-trim.js';
-import type { HintedHandoff } from '../repair/hints/hinted-handoff.js';
-import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
-import { replicaPorts } from './replica-ports.js';
-import type { TracedWork } from './traced-work.js';
+import type { Log } from '../common/log.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Placement } from '../peers/placement.ts';
+import type { Acknowledgement, RunPosition } from '../protocol/heartbeat-messages.ts';
+import { timeLeftMs } from '../protocol/request-caller.ts';
+import { adoptTrim } from '../repair/anti-entropy/adopt-trim.ts';
+import type { HintedHandoff } from '../repair/hints/hinted-handoff.ts';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
+import { replicaPorts } from './replica-ports.ts';
+import type { TracedWork } from './traced-work.ts';
 
 export interface WriteAdapterOptions {
   readonly runtime: Runtime;

@@ -8,8 +8,8 @@ import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core'
 import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../peers/common-parts.js';
-import type { NodeSettings } from '../settings/node-settings.js';
+import type { CommonParts } from '../peers/common-parts.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
 
 type ScrubOptions = NodeSettings['scrub'];
 

@@ -2,11 +2,11 @@
  * Reports client reads and writes to the HealingPacer, which slows background repair down while there are any. Status
  * requests and repair traffic do not count.
  */
-import type { ReplicationMetrics } from '../ports/metrics.js';
-import type { Handlers } from '../protocol/handler-types.js';
-import type { peer } from '../protocol/peer-procedures.js';
-import type { RequestCaller } from '../protocol/request-caller.js';
-import type { HealingPacer } from '../repair/copying/healing-pacer.js';
+import type { ReplicationMetrics } from '../ports/metrics.ts';
+import type { Handlers } from '../protocol/handler-types.ts';
+import type { peer } from '../protocol/peer-procedures.ts';
+import type { RequestCaller } from '../protocol/request-caller.ts';
+import type { HealingPacer } from '../repair/copying/healing-pacer.ts';
 
 /**
  * Wraps the metrics so that the pacer learns of the calls that this node coordinates, and the searches that it serves.

@@ -1,8 +1,8 @@
 /** Reports the local state of changed partitions, for a caller that maintains a table of all replicas. */
 
 import type { Store } from '@mendlog/core';
-import type { HeldChanges, HeldCursor } from '../protocol/node-status.js';
-import type { ChangedPartitions } from '../repair/anti-entropy/changed-partitions.js';
+import type { HeldChanges, HeldCursor } from '../protocol/node-status.ts';
+import type { ChangedPartitions } from '../repair/anti-entropy/changed-partitions.ts';
 
 export function partitionUpdates(
   {

@@ -1,18 +1,18 @@
 /** Starts a replica, joins it to its cluster, and shuts it down. Each stage uses only earlier stages. */
 
 import { majorityOf } from '@mendlog/core/quorum';
-import { awaitAdmission, removedError } from '../peers/await-admission.js';
-import { checkLayout } from '../peers/layout-recorder.js';
-import type { PeerCalls } from '../peers/peers.js';
-import { findLost } from '../quorum/find-lost.js';
-import { loadFrames } from '../quorum/load-frames.js';
-import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';
-import type { ReplicationContext } from './assembly/config.js';
-import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
-import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
-import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
-import type { ExtensionHost } from './extension-host.js';
-import { observedMetrics } from './observed-calls.js';
+import { awaitAdmission, removedError } from '../peers/await-admission.ts';
+import { checkLayout } from '../peers/layout-recorder.ts';
+import type { PeerCalls } from '../peers/peers.ts';
+import { findLost } from '../quorum/find-lost.ts';
+import { loadFrames } from '../quorum/load-frames.ts';
+import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.ts';
+import type { ReplicationContext } from './assembly/config.ts';
+import { type MoveParts, startMoveParts } from './assembly/move-parts.ts';
+import { type RepairParts, startRepairParts } from './assembly/repair-parts.ts';
+import { type ServingParts, startServingParts } from './assembly/serving-parts.ts';
+import type { ExtensionHost } from './extension-host.ts';
+import { observedMetrics } from './observed-calls.ts';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &

@@ -3,9 +3,9 @@
 import { isSerialPartition, MendlogError, type PackedGroup } from '@mendlog/core';
 import { holdsBallots } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
-import type { RequestCaller } from '../protocol/request-caller.js';
-import type { NodeCoordinator } from '../quorum/node-coordinator.js';
-import type { SerialPartitions } from './extension-host.js';
+import type { RequestCaller } from '../protocol/request-caller.ts';
+import type { NodeCoordinator } from '../quorum/node-coordinator.ts';
+import type { SerialPartitions } from './extension-host.ts';
 
 interface Writers {
   readonly coordinator: Pick<NodeCoordinator, 'write'>;

@@ -3,8 +3,8 @@
  * at all.
  */
 import { z } from 'zod';
-import { parseListen } from '../common/parse-listen.js';
-import { integer, parsedBy, setting, text } from './setting.js';
+import { parseListen } from '../common/parse-listen.ts';
+import { integer, parsedBy, setting, text } from './setting.ts';
 
 /** The demo uses seven more ports after the base port. */
 const BASE_PORT_MAX = 65_535 - 7;

@@ -5,8 +5,8 @@ import { IDEMPOTENCY_RETENTION } from '@mendlog/core/extensions';
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { SERVER_SETTINGS } from './server-settings.js';
-import { integer, oneOf, setting, TIMER_MS_MAX, type ValuesOf } from './setting.js';
+import { SERVER_SETTINGS } from './server-settings.ts';
+import { integer, oneOf, setting, TIMER_MS_MAX, type ValuesOf } from './setting.ts';
 
 const HttpUrl = z.url({ protocol: /^https?$/ }).max(1000);
 const Zone = z.string().regex(/^[A-Za-z0-9._-]{1,100}$/);

@@ -2,8 +2,8 @@
 import { MendlogError } from '@mendlog/core';
 import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { z } from 'zod';
-import { parseNetwork } from '../common/parse-network.js';
-import { originOf } from '../common/parse-origin.js';
+import { parseNetwork } from '../common/parse-network.ts';
+import { originOf } from '../common/parse-origin.ts';
 import {
   integer,
   type OptionsOf,
@@ -14,7 +14,7 @@ import {
   text,
   type ValuesOf,
   valuesOf,
-} from './setting.js';
+} from './setting.ts';
 
 /**
  * The shortest allowed `tokenLeaseMs`. Heartbeats renew the lease every 250 ms, so a shorter one would lapse in a

@@ -20,7 +20,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
-import { BackedUp, valueAt } from '../support/backed-up.js';
+import { BackedUp, valueAt } from '../support/backed-up.ts';
 
 const FILES = ['log/data.mdb', 'log/journal-0', 'meta.json'] as const;
 

@@ -9,7 +9,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { verifyBackup } from '@mendlog/transfer/offline';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.js';
+import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -12,8 +12,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { createNode } from '../../src/process/create-node.js';
-import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.js';
+import { createNode } from '../../src/process/create-node.ts';
+import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.ts';
 
 const BAD_CONFIG = expect.objectContaining({ code: 'BAD_CONFIG' });
 const HOT_SECONDS = scaled(1);

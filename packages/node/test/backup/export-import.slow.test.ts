@@ -18,7 +18,7 @@ import { kernel, openStore, TestStore, tagKeyOf } from '@mendlog/test-support/te
 import { exportPartition, importPartition } from '@mendlog/transfer/offline';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { held } from '../support/backed-up.js';
+import { held } from '../support/backed-up.ts';
 
 /** The engines that stand behind the storage port. */
 const ENGINES = ['LMDB', 'memory'] as const;

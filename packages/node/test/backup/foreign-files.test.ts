@@ -4,7 +4,7 @@ import { addForeignFiles, hasAllForeignFiles } from '@mendlog/test-support/forei
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { BackedUp } from '../support/backed-up.js';
+import { BackedUp } from '../support/backed-up.ts';
 
 test('foreign files: a backup is made, verified, restored and opened among them, and they stay', async () => {
   await using made = await BackedUp.make();

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { PassThrough } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { decodedInput } from '../../src/common/decoded-input.js';
+import { decodedInput } from '../../src/common/decoded-input.ts';
 
 const TEXT = 'one\r\nzwö 🍵\r\n';
 const utf16 = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le');

@@ -1,7 +1,7 @@
 // The quick check for duplicate JSON keys, against the full search.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { duplicateKeyOf, mayRepeatKey } from '../../src/common/json-problems.js';
+import { duplicateKeyOf, mayRepeatKey } from '../../src/common/json-problems.ts';
 
 const space = fc.constantFrom('', '', '', ' ', '\n', '\t');
 const text = fc

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LatencyHistogram } from '../../src/common/latency-histogram.js';
+import { LatencyHistogram } from '../../src/common/latency-histogram.ts';
 
 /** What the buckets may add to a quantile. */
 const PRECISION = 1.01;

@@ -1,7 +1,7 @@
 // Application loggers receive the fields of each line, whatever their argument order.
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { logOf } from '../../src/common/log.js';
+import { logOf } from '../../src/common/log.ts';
 
 test('log: an unmodified pino logger receives the fields and the message', () => {
   const lines: string[] = [];

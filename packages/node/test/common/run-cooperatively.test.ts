@@ -1,7 +1,7 @@
 // Long work runs in slices, yields between them, and stops when its caller cancels.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { runCooperatively } from '../../src/common/run-cooperatively.js';
+import { runCooperatively } from '../../src/common/run-cooperatively.ts';
 
 function* counting(to: number, seen: number[]): Generator<void, string> {
   for (let i = 1; i <= to; i++) {

@@ -7,7 +7,7 @@ import { REQUEST_FIELDS } from '@mendlog/transport/previous-release';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Peers } from '../../src/peers/peers.js';
+import { Peers } from '../../src/peers/peers.ts';
 
 const secret = clusterSecret(undefined, '127.0.0.1');
 

@@ -1,8 +1,8 @@
 import { completeStore, MemoryStore } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { DiskMonitor } from '../../src/peers/disk-monitor.js';
-import { fakedRuntime } from '../support/record-copier.js';
+import { DiskMonitor } from '../../src/peers/disk-monitor.ts';
+import { fakedRuntime } from '../support/record-copier.ts';
 
 test.each([
   ['a few large writes are not a slow disk', 1, [undefined]],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EraserSupport } from '../../src/peers/eraser-support.js';
+import { EraserSupport } from '../../src/peers/eraser-support.ts';
 
 test('erasers: erasing waits until every peer has responded, and needs every engine to store them', () => {
   const erasers = new EraserSupport(() => ['b', 'c']);

@@ -2,10 +2,10 @@
 import type { NodeCondition } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { logOf } from '../../src/common/log.js';
-import { Fitness } from '../../src/peers/fitness.js';
-import type { Heartbeat } from '../../src/protocol/heartbeat-messages.js';
-import { replicaPorts } from '../../src/quorum/replica-ports.js';
+import { logOf } from '../../src/common/log.ts';
+import { Fitness } from '../../src/peers/fitness.ts';
+import type { Heartbeat } from '../../src/protocol/heartbeat-messages.ts';
+import { replicaPorts } from '../../src/quorum/replica-ports.ts';
 
 const HEARTBEAT_MS = 250;
 const REPLICAS = ['a', 'b', 'c'];

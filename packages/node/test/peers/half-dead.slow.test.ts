@@ -9,8 +9,8 @@ import { eventually, soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { Link, LinkGate } from '@mendlog/testing/link';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Health } from '../../src/api/calls/cluster/procedures.js';
-import { memoryStoreOptions } from '../support/memory-store-options.js';
+import type { Health } from '../../src/api/calls/cluster/procedures.ts';
+import { memoryStoreOptions } from '../support/memory-store-options.ts';
 
 const LED_BY_N1 =
   [...'abcdefghijklmnop'].find((name) => preferenceList(name, ['n1', 'n2', 'n3'], 3).primaries[0] === 'n1') ??

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoopLag } from '../../src/peers/loop-lag.js';
+import { LoopLag } from '../../src/peers/loop-lag.ts';
 
 test('loop lag: a pause counts once, even before the next tick, and mere lag does not', () => {
   const lag = new LoopLag(250);

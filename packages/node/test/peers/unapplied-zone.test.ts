@@ -1,7 +1,7 @@
 // A node reports a configured zone that the cluster's membership has not applied yet.
 import { expect, test } from 'vitest';
-import { unappliedZone } from '../../src/peers/unapplied-zone.js';
-import { staticView } from '../support/static-view.js';
+import { unappliedZone } from '../../src/peers/unapplied-zone.ts';
+import { staticView } from '../support/static-view.ts';
 
 test('zones: one is reported while it would change the placement', () => {
   const reported = (replicationFactor: number, zone?: string) => {

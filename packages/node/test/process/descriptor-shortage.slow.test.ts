@@ -14,7 +14,7 @@ import {
   resourceLogs,
   snappy,
   zstdOfRuns,
-} from '../support/log-bodies.js';
+} from '../support/log-bodies.ts';
 
 const REQUESTS: [path: string, headers?: Record<string, string>, body?: string | Uint8Array][] = [
   ['/metrics'],

@@ -8,7 +8,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { memoryStoreOptions } from '../support/memory-store-options.js';
+import { memoryStoreOptions } from '../support/memory-store-options.ts';
 
 const BUSY = 'the database at user:password@host is busy';
 const METHODS = Object.entries(Object.getOwnPropertyDescriptors(MemoryStore.prototype)).flatMap(

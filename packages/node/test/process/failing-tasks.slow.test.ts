@@ -4,8 +4,8 @@ import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
-import { JsonSockets } from '../../src/api/http/json-sockets.js';
-import { createGateway } from '../../src/process/create-gateway.js';
+import { JsonSockets } from '../../src/api/http/json-sockets.ts';
+import { createGateway } from '../../src/process/create-gateway.ts';
 
 const listen = '127.0.0.1:0';
 const throwing = (): never => {

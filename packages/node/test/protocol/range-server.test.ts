@@ -4,7 +4,7 @@ import { PAGE_BYTES_MAX, type RangeRequest, serveRangeRequest } from '@mendlog/c
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
 import { kernel, TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { serveRanges } from '../../src/protocol/range-server.js';
+import { serveRanges } from '../../src/protocol/range-server.ts';
 
 const ids = counters(1, 200).map((n) => (n * 37) % 250);
 const ranges = ids.map((n) => ({ from: version(n), to: version(n), limit: 8 }));

@@ -4,12 +4,12 @@ import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { decodeScheduler } from '../../src/api/http/decode-scheduler.js';
-import { plainEvents } from '../../src/extensions/ingest/plain-events.js';
-import { storeEvents } from '../../src/extensions/ingest/store-events.js';
-import { unpackOutcomes } from '../../src/protocol/packed-outcomes.js';
-import { LOCAL_CALLER } from '../../src/protocol/request-caller.js';
-import { GroupWriter, SENDS_MAX } from '../../src/quorum/group-writer.js';
+import { decodeScheduler } from '../../src/api/http/decode-scheduler.ts';
+import { plainEvents } from '../../src/extensions/ingest/plain-events.ts';
+import { storeEvents } from '../../src/extensions/ingest/store-events.ts';
+import { unpackOutcomes } from '../../src/protocol/packed-outcomes.ts';
+import { LOCAL_CALLER } from '../../src/protocol/request-caller.ts';
+import { GroupWriter, SENDS_MAX } from '../../src/quorum/group-writer.ts';
 
 const VALUES = ['"a"', '"b"', '"c"'].map((text) => Buffer.from(text));
 const runtime = { ...systemRuntime, pause: () => systemRuntime.pause(0) };

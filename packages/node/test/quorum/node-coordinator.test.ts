@@ -5,10 +5,10 @@ import { version } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { silentLog } from '../../src/common/log.js';
-import { NodeCoordinator } from '../../src/quorum/node-coordinator.js';
-import { idleFitness } from '../support/idle-fitness.js';
-import { staticView } from '../support/static-view.js';
+import { silentLog } from '../../src/common/log.ts';
+import { NodeCoordinator } from '../../src/quorum/node-coordinator.ts';
+import { idleFitness } from '../support/idle-fitness.ts';
+import { staticView } from '../support/static-view.ts';
 
 /** Two peers that appear alive but refuse connections. */
 function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}): NodeCoordinator {

@@ -7,7 +7,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { abandonmentOf, RequestCaller } from '../../src/protocol/request-caller.js';
+import { abandonmentOf, RequestCaller } from '../../src/protocol/request-caller.ts';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 4096 };
 

@@ -2,8 +2,8 @@ import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Level } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, expect, test } from 'vitest';
-import { abandonmentOf, LOCAL_CALLER, RequestCaller } from '../../src/protocol/request-caller.js';
-import { type CoalescingKey, coalescingRequests } from '../../src/quorum/request-coalescer.js';
+import { abandonmentOf, LOCAL_CALLER, RequestCaller } from '../../src/protocol/request-caller.ts';
+import { type CoalescingKey, coalescingRequests } from '../../src/quorum/request-coalescer.ts';
 
 let batches: { of: CoalescingKey<Level>; items: string[]; caller: RequestCaller }[] = [];
 let answerOf: (item: string) => string | undefined;

@@ -3,7 +3,7 @@
 import { type ErrorCode, encodeDraft, MendlogError, packItems } from '@mendlog/core';
 import type { WriteOutcome } from '@mendlog/core/quorum';
 import { describe, expect, test } from 'vitest';
-import { routeWrites } from '../../src/quorum/route-writes.js';
+import { routeWrites } from '../../src/quorum/route-writes.ts';
 
 const groupOf = (partition: string) => packItems(partition, [encodeDraft({ value: Buffer.from('x') })]);
 

@@ -1,7 +1,7 @@
 // Merging the counter ranges in which several replicas report records of a given period.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { clipped, mergeTimeRanges, type ReplicaTimeRanges } from '../../src/quorum/time-ranges.js';
+import { clipped, mergeTimeRanges, type ReplicaTimeRanges } from '../../src/quorum/time-ranges.ts';
 
 const answer = (
   ranges: readonly (readonly [number, number])[],

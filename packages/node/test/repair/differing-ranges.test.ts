@@ -1,7 +1,7 @@
 // The ranges that a comparison of two replicas reports cover every difference, however many there are.
 import { LISTING_ENTRY_BYTES, ORIGIN_LOWEST, segmentCounters, writeVersion } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { differingRanges } from '../../src/repair/merkle-view/compare.js';
+import { differingRanges } from '../../src/repair/merkle-view/compare.ts';
 
 function gapIn(segment: number) {
   const entries = new Uint8Array(LISTING_ENTRY_BYTES);

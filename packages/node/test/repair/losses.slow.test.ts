@@ -13,8 +13,8 @@ import { counters } from '@mendlog/test-support/records';
 import { loseSegments, segmentPaths, spoilFrames, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { backupCluster, restoreCluster } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
-import { silentLog } from '../../src/common/log.js';
-import { SCANS_RUNNING_MAX } from '../../src/repair/verification/local-scans.js';
+import { silentLog } from '../../src/common/log.ts';
+import { SCANS_RUNNING_MAX } from '../../src/repair/verification/local-scans.ts';
 
 const PATIENCE = { timeout: 30_000 };
 const QUIET = { log: silentLog };

@@ -4,7 +4,7 @@ import { MemoryStore } from '@mendlog/core';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { RootPages } from '../../src/replica/partition-summary-pages.js';
+import { RootPages } from '../../src/replica/partition-summary-pages.ts';
 
 test('root pages: list partitions by name after a cursor, with their current root digests', () => {
   const store = new MemoryStore({ storeId: 'here', kernel, tagKeyOf });

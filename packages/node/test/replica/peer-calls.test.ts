@@ -2,7 +2,7 @@
 // other.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { binaryCalls } from '../../src/process/all-calls.js';
+import { binaryCalls } from '../../src/process/all-calls.ts';
 
 test('peer calls: every subject and extension is served, and no two declare the same name', async () => {
   const folder = new URL('../../src/', import.meta.url);

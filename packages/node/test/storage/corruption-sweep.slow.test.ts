@@ -27,7 +27,7 @@ import { filesOf } from '@mendlog/test-support/files-of';
 import { chooseDamage, cutPower, inflict, journalOf } from '@mendlog/test-support/random-damage';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test, vi } from 'vitest';
-import { silentLog } from '../../src/common/log.js';
+import { silentLog } from '../../src/common/log.ts';
 import {
   build,
   EXPECTED,
@@ -38,7 +38,7 @@ import {
   PARTITIONS,
   readableOn,
   settingsOn,
-} from './sweep-cluster.js';
+} from './sweep-cluster.ts';
 
 const SEEDS = Array.from({ length: scaled(40) }, (_, i) => SEED + i);
 /** `turns` are the remainders of their seeds, divided by 10. `zones` has a letter for each node. */

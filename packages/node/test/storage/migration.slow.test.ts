@@ -16,15 +16,15 @@ import { expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-dige
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.js';
-import { BlockStore } from '../../../storage/src/engine/block-store.js';
-import type { StoredRow } from '../../../storage/src/engine/ports/database.js';
-import { SystemFiles } from '../../../storage/src/engine/system/system-files.js';
-import { openLmdb } from '../../../storage/src/lmdb/open-lmdb.js';
-import { RowChecksum } from '../../../storage/src/lmdb/row-checksum.js';
-import { migrateStore, openMigrated } from '../../../storage/src/open-store.js';
-import type { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
-import { createNode } from '../../src/index.js';
+import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.ts';
+import { BlockStore } from '../../../storage/src/engine/block-store.ts';
+import type { StoredRow } from '../../../storage/src/engine/ports/database.ts';
+import { SystemFiles } from '../../../storage/src/engine/system/system-files.ts';
+import { openLmdb } from '../../../storage/src/lmdb/open-lmdb.ts';
+import { RowChecksum } from '../../../storage/src/lmdb/row-checksum.ts';
+import { migrateStore, openMigrated } from '../../../storage/src/open-store.ts';
+import type { LmdbStore } from '../../../storage/src/store/lmdb-store.ts';
+import { createNode } from '../../src/index.ts';
 
 const release = await loadRelease('4378b67');
 const original = temporaryFolder();

@@ -8,10 +8,10 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { restoreBackup } from '@mendlog/transfer/offline';
 import { afterEach, expect, test, vi } from 'vitest';
-import { writeDurably } from '../../../storage/src/data-dir/durable-file.js';
-import { Environment } from '../../../storage/src/lmdb/environment.js';
-import { DiskWatch } from '../../../storage/src/system/disk-watch.js';
-import { diskError } from '../../../storage/src/system/store-error.js';
+import { writeDurably } from '../../../storage/src/data-dir/durable-file.ts';
+import { Environment } from '../../../storage/src/lmdb/environment.ts';
+import { DiskWatch } from '../../../storage/src/system/disk-watch.ts';
+import { diskError } from '../../../storage/src/system/store-error.ts';
 
 const { platform } = process;
 const systemError = (code: string) => Object.assign(new Error(code), { code });

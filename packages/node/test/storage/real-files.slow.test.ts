@@ -14,10 +14,10 @@ import { counters, frame, frameOf, groupOf, version } from '@mendlog/test-suppor
 import { seededBytes } from '@mendlog/test-support/seeded-bytes';
 import { EVERYTHING, expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-digests';
 import { expect, test, vi } from 'vitest';
-import { BLOCK_ROWS } from '../../../storage/src/engine/blocks/block-rows.js';
-import type { StoredRow } from '../../../storage/src/engine/ports/database.js';
-import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.js';
-import { SystemFiles } from '../../../storage/src/engine/system/system-files.js';
+import { BLOCK_ROWS } from '../../../storage/src/engine/blocks/block-rows.ts';
+import type { StoredRow } from '../../../storage/src/engine/ports/database.ts';
+import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.ts';
+import { SystemFiles } from '../../../storage/src/engine/system/system-files.ts';
 
 const line = (counter: number) =>
   frame(counter, `request r${counter} ${hex(seededBytes(counter, 20))} ${'done '.repeat(40)}`);

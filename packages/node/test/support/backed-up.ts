@@ -8,7 +8,7 @@ import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import type { BackupManifest } from '@mendlog/transfer/offline';
-import type { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
+import type { LmdbStore } from '../../../storage/src/store/lmdb-store.ts';
 
 export class BackedUp implements AsyncDisposable {
   readonly store: LmdbStore;

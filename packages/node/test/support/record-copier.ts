@@ -2,7 +2,7 @@
 import type { Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { RecordCopier } from '../../src/repair/copying/record-copier.js';
+import { RecordCopier } from '../../src/repair/copying/record-copier.ts';
 
 /** The RecordCopier of a node without a cluster. */
 export function copierOf(store: Store, runtime: Runtime = systemRuntime): RecordCopier {

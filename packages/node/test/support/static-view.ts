@@ -1,5 +1,5 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { MembershipView } from '../../src/peers/membership-view.js';
+import { MembershipView } from '../../src/peers/membership-view.ts';
 
 /** The view of a cluster whose members never change. */
 export function staticView(): MembershipView {

@@ -1,6 +1,6 @@
 /** Puts a parsed filter into words, to show how it was read. */
-import type { Query, TextTerm } from './query.js';
-import { quote, quotedName } from './query-reader.js';
+import type { Query, TextTerm } from './query.ts';
+import { quote, quotedName } from './query-reader.ts';
 
 /** For example, `*k -x9*` is `a word ending with "k" AND NOT a word beginning with "x9"`. */
 export function describeFilter(query: Query): string {

@@ -1,7 +1,7 @@
 /** Turns a filter into text that parses to a filter of the same meaning. */
-import type { Query, RangeTerm } from './query.js';
-import { quote, quotedName } from './query-reader.js';
-import { withSlashesEscaped } from './regex-source.js';
+import type { Query, RangeTerm } from './query.ts';
+import { quote, quotedName } from './query-reader.ts';
+import { withSlashesEscaped } from './regex-source.ts';
 
 /** `nameOf` returns the text of a field's name. */
 export function filterText(query: Query, nameOf: (field: string) => string = quotedName): string {

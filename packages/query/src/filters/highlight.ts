@@ -2,7 +2,7 @@
  * Finds what to highlight in a matching record. Regular expressions are left out: JavaScript's engine does
  * not run them in linear time.
  */
-import type { Query, TextTerm } from './query.js';
+import type { Query, TextTerm } from './query.ts';
 
 const TOKEN = String.raw`[\p{Alphabetic}\p{N}_]`;
 const STARTS_TOKEN = new RegExp(`^${TOKEN}`, 'u');

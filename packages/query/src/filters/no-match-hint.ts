@@ -1,5 +1,5 @@
 /** Suggests why a query found nothing, if it uses syntax of other query languages that means something else here. */
-import { partsOf, type Query } from './query.js';
+import { partsOf, type Query } from './query.ts';
 
 const LEVEL_NAME = /^(trace|debug|info|warn|error|fatal)$/i;
 

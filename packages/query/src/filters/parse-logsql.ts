@@ -1,9 +1,9 @@
 /** Parses the filters that come from LogsQL, and refuses its other filters by name, which would otherwise be text. */
 
-import { plainNumber } from './amounts.js';
-import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
-import { INTERVAL, type QueryReader } from './query-reader.js';
-import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.js';
+import { plainNumber } from './amounts.ts';
+import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.ts';
+import { INTERVAL, type QueryReader } from './query-reader.ts';
+import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.ts';
 
 const UNSUPPORTED =
   /(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=\()|(?:day|week)_range(?=[[(])|i\((?:""|\*)\)/iy;

@@ -7,12 +7,12 @@
  *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range | a form of LogsQL
  */
 
-import { plainNumber } from './amounts.js';
-import { hasValue, parseInterval, parseLogsqlFilter } from './parse-logsql.js';
-import { parseRange } from './parse-range.js';
-import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
-import { FIELD, type Listeners, QueryReader } from './query-reader.js';
-import { withPeriods } from './time-periods.js';
+import { plainNumber } from './amounts.ts';
+import { hasValue, parseInterval, parseLogsqlFilter } from './parse-logsql.ts';
+import { parseRange } from './parse-range.ts';
+import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.ts';
+import { FIELD, type Listeners, QueryReader } from './query-reader.ts';
+import { withPeriods } from './time-periods.ts';
 
 const OR = /(?:OR(?=[\s("]|$)|\|\|)/y;
 const AND = /(?:AND(?=[\s("]|$)|&&)/y;

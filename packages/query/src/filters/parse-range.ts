@@ -1,8 +1,8 @@
 /** Parses the values that stand for a range: `5xx`, `10.0.0.0/8`, `ipv4_range(…)` and `_time:5m`. */
 
-import { amountOf, DURATION } from './amounts.js';
-import { type Query, queryError, type RangeTerm } from './query.js';
-import { type QueryReader, unquote } from './query-reader.js';
+import { amountOf, DURATION } from './amounts.ts';
+import { type Query, queryError, type RangeTerm } from './query.ts';
+import { type QueryReader, unquote } from './query-reader.ts';
 
 const AGE = new RegExp(String.raw`([<>]=?)?\s*("?)(${DURATION})\2(?=[\s)]|$)`, 'y');
 const OFFSET = new RegExp(String.raw`offset\s+("?)(-?${DURATION})\1(?=[\s)]|$)`, 'iy');

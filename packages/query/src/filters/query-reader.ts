@@ -2,7 +2,7 @@
  * A cursor over the text of a query, which reads its smallest parts: field names, words, quoted text and
  * regular expressions.
  */
-import { type Query, queryError, type RegexTerm, type TextTerm } from './query.js';
+import { type Query, queryError, type RegexTerm, type TextTerm } from './query.ts';
 
 const NAME = String.raw`[\p{L}_@$](?:[\p{L}\p{N}_@$./-]|\\.)*(?<!-)|"(?:[^"\\]|\\.)+"`;
 /**

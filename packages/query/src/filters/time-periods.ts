@@ -1,5 +1,5 @@
 /** In a filter on `_time`, a year, month or day stands for that whole period. */
-import type { Operator, Query } from './query.js';
+import type { Operator, Query } from './query.ts';
 
 /** Matches an ISO time that may end after any part, such as `2026-12`, with an optional zone. */
 const PERIOD = /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::(\d\d)(?::(\d\d))?)?)?)?)?(Z|[+-]\d\d:\d\d)?$/i;

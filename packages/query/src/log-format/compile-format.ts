@@ -1,9 +1,9 @@
 /** Validates a log format, and converts it to the list of values that crates/search/src/format/custom.rs decodes. */
 import { LOG_FORMAT_LENGTHS_MAX, type LogFormat } from '@mendlog/core/cluster';
-import { badFormat } from './bad-format.js';
-import { parseLevelScale } from './level-scale.js';
-import { parseLinePattern } from './line-pattern.js';
-import { parseTimeLayout } from './time-layout.js';
+import { badFormat } from './bad-format.ts';
+import { parseLevelScale } from './level-scale.ts';
+import { parseLinePattern } from './line-pattern.ts';
+import { parseTimeLayout } from './time-layout.ts';
 
 export interface CompiledFormat {
   /** Whether the format has a line pattern, and whether it reads the time and the level. */

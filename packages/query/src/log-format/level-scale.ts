@@ -1,5 +1,5 @@
 /** Parses the level scale of a log format. */
-import { badFormat } from './bad-format.js';
+import { badFormat } from './bad-format.ts';
 
 /** The levels of the common scale, the lowest first. */
 export const LEVELS: readonly string[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];

@@ -1,5 +1,5 @@
 /** Parses the pattern of a log format. */
-import { badFormat } from './bad-format.js';
+import { badFormat } from './bad-format.ts';
 
 export interface LinePattern {
   readonly names: readonly string[];

@@ -1,5 +1,5 @@
 /** Checks a time layout, and reduces it to the directives that crates/search reads. */
-import { badFormat } from './bad-format.js';
+import { badFormat } from './bad-format.ts';
 
 const SYNONYMS: Readonly<Record<string, string>> = {
   F: '%Y-%m-%d',

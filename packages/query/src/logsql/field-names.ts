@@ -1,7 +1,7 @@
 /** The names that the clients of VictoriaLogs know for the built-in fields, and rows under those names. */
-import { quote } from '../filters/query-reader.js';
-import type { Pipe, Pipeline, QueryRow } from '../pipes/pipe.js';
-import { addedFields, coversField, fieldUse } from '../pipes/pipeline-fields.js';
+import { quote } from '../filters/query-reader.ts';
+import type { Pipe, Pipeline, QueryRow } from '../pipes/pipe.ts';
+import { addedFields, coversField, fieldUse } from '../pipes/pipeline-fields.ts';
 
 type Names = readonly (readonly [name: string, field: string])[];
 

@@ -1,6 +1,6 @@
 /** Rewrites the tokens that LogsQL spells in another way, so that the parser can read a query of VictoriaLogs. */
-import { QUERY_LIMITS, queryError } from '../filters/query.js';
-import { quote, REGEX_BODY } from '../filters/query-reader.js';
+import { QUERY_LIMITS, queryError } from '../filters/query.ts';
+import { quote, REGEX_BODY } from '../filters/query-reader.ts';
 
 const TOKEN = new RegExp(
   [

@@ -1,13 +1,13 @@
 /** Translates a query for the API of VictoriaLogs into one for `query`. It rewrites the text, which is what nodes take. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { filterText } from '../filters/filter-text.js';
-import { hasPrefix, hasValue } from '../filters/parse-logsql.js';
-import { ALL_RECORDS, joined, not, type Query } from '../filters/query.js';
-import { quote, quotedName, unquote } from '../filters/query-reader.js';
-import { parseFilter, parsePipeline, splitPipeline } from '../pipes/parse-pipeline.js';
-import type { Pipe } from '../pipes/pipe.js';
-import { filterAt, windowOfAges } from '../pipes/query-time.js';
-import { fieldAfter, type RowNames, rowNamesOf } from './field-names.js';
+import { filterText } from '../filters/filter-text.ts';
+import { hasPrefix, hasValue } from '../filters/parse-logsql.ts';
+import { ALL_RECORDS, joined, not, type Query } from '../filters/query.ts';
+import { quote, quotedName, unquote } from '../filters/query-reader.ts';
+import { parseFilter, parsePipeline, splitPipeline } from '../pipes/parse-pipeline.ts';
+import type { Pipe } from '../pipes/pipe.ts';
+import { filterAt, windowOfAges } from '../pipes/query-time.ts';
+import { fieldAfter, type RowNames, rowNamesOf } from './field-names.ts';
 
 export interface LogsqlScope {
   /** Filters that every record must match too. Like the query, they have been through normalizeLogsql(). */

@@ -2,12 +2,12 @@
  * The interface that filters stored frames by a query. It is implemented in Rust, and loaded by load-matcher.ts.
  */
 import type { DetectedTimes, PackedGroup, RequiredTokens, TimeWindow } from '@mendlog/core';
-import type { QueryRow } from '../pipes/pipe.js';
-import type { Plan } from '../pipes/plan.js';
-import type { Collected, SearchGoal } from '../search/collector.js';
-import type { Reading } from '../search/reading.js';
-import type { TimeZone } from '../search/time-zone.js';
-import type { Matches } from './matches.js';
+import type { QueryRow } from '../pipes/pipe.ts';
+import type { Plan } from '../pipes/plan.ts';
+import type { Collected, SearchGoal } from '../search/collector.ts';
+import type { Reading } from '../search/reading.ts';
+import type { TimeZone } from '../search/time-zone.ts';
+import type { Matches } from './matches.ts';
 
 export interface Matcher {
   /**

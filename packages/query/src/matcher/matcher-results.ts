@@ -1,10 +1,10 @@
 /** Unpacks the results of the matcher. crates/search/src/lib.rs points to their formats. */
 
 import { MendlogError, type RequiredTokens, type TimeWindow } from '@mendlog/core';
-import { queryError } from '../filters/query.js';
-import { type Collected, NO_TIME, type SearchGoal } from '../search/collector.js';
-import type { BlockSummary, ColumnMatches } from './compiled-query.js';
-import type { Matches } from './matches.js';
+import { queryError } from '../filters/query.ts';
+import { type Collected, NO_TIME, type SearchGoal } from '../search/collector.ts';
+import type { BlockSummary, ColumnMatches } from './compiled-query.ts';
+import type { Matches } from './matches.ts';
 
 const QUERY_ERROR = 1;
 const TOO_LARGE = 3;

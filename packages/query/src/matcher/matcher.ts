@@ -2,12 +2,12 @@
 import { hash, randomInt } from 'node:crypto';
 import type { PackedGroup } from '@mendlog/core';
 import type * as glue from '../../wasm/search.js';
-import { ALL_RECORDS } from '../filters/query.js';
-import type { CompiledFormat } from '../log-format/compile-format.js';
-import type { QueryRow } from '../pipes/pipe.js';
-import type { Plan } from '../pipes/plan.js';
-import type { Reading } from '../search/reading.js';
-import type { CompiledPlan, Matcher, MatchOptions } from './compiled-query.js';
+import { ALL_RECORDS } from '../filters/query.ts';
+import type { CompiledFormat } from '../log-format/compile-format.ts';
+import type { QueryRow } from '../pipes/pipe.ts';
+import type { Plan } from '../pipes/plan.ts';
+import type { Reading } from '../search/reading.ts';
+import type { CompiledPlan, Matcher, MatchOptions } from './compiled-query.ts';
 import {
   checked,
   parseLines,
@@ -16,9 +16,9 @@ import {
   unpackRequired,
   unpackScan,
   unpackSummary,
-} from './matcher-results.js';
-import { builtInFieldsOf, encodePlan } from './plan-program.js';
-import { encodeParts } from './query-program.js';
+} from './matcher-results.ts';
+import { builtInFieldsOf, encodePlan } from './plan-program.ts';
+import { encodeParts } from './query-program.ts';
 
 export type Search = Omit<typeof glue, 'default' | 'initSync'>;
 

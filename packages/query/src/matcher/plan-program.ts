@@ -7,11 +7,11 @@ import {
   type MathStep,
   type Pipe,
   type StatsFunction,
-} from '../pipes/pipe.js';
-import { fieldUse, hasField } from '../pipes/pipeline-fields.js';
-import type { Plan } from '../pipes/plan.js';
-import type { TimeZone } from '../search/time-zone.js';
-import { encodeParts, type Part, partsOf } from './query-program.js';
+} from '../pipes/pipe.ts';
+import { fieldUse, hasField } from '../pipes/pipeline-fields.ts';
+import type { Plan } from '../pipes/plan.ts';
+import type { TimeZone } from '../search/time-zone.ts';
+import { encodeParts, type Part, partsOf } from './query-program.ts';
 
 const KEEPS = { nothing: 0, unlessFound: 1, original: 2 } as const;
 const KEYS = { value: 0, pattern: 1, fieldName: 2, number: 3, time: 4 } as const;

@@ -1,7 +1,7 @@
 /**
  * Encodes a query for the Rust matcher. crates/search/src/program.rs describes the format.
  */
-import type { Query } from '../filters/query.js';
+import type { Query } from '../filters/query.ts';
 
 const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6, range: 7 } as const;
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;

@@ -1,8 +1,8 @@
 /** Finds the fields that a query expects, so that it can warn about partitions whose records lack them. */
 
-import { partsOf, type Query } from '../filters/query.js';
-import { BUILT_IN_FIELDS, type Pipeline } from './pipe.js';
-import { fieldUse, filtersOf, requiredFields } from './pipeline-fields.js';
+import { partsOf, type Query } from '../filters/query.ts';
+import { BUILT_IN_FIELDS, type Pipeline } from './pipe.ts';
+import { fieldUse, filtersOf, requiredFields } from './pipeline-fields.ts';
 
 export interface FieldNeed {
   readonly field: string;

@@ -3,11 +3,11 @@
  * which the node runs on the stored records to decide whether the hint applies.
  */
 
-import { filterText } from '../filters/filter-text.js';
-import { rangeOfWord } from '../filters/parse-range.js';
-import type { Query, TextTerm } from '../filters/query.js';
-import { quote, quotedName } from '../filters/query-reader.js';
-import { BUILT_IN_FIELDS } from './pipe.js';
+import { filterText } from '../filters/filter-text.ts';
+import { rangeOfWord } from '../filters/parse-range.ts';
+import type { Query, TextTerm } from '../filters/query.ts';
+import { quote, quotedName } from '../filters/query-reader.ts';
+import { BUILT_IN_FIELDS } from './pipe.ts';
 
 const LEVEL =
   /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;

@@ -1,10 +1,10 @@
 /** Reads the dates of a query in a time zone. It rewrites the text, which is what replicas of any release receive. */
 
-import type { Query } from '../filters/query.js';
-import { quote } from '../filters/query-reader.js';
-import { withPeriods } from '../filters/time-periods.js';
-import { instantOf, timeZoneNamed } from '../search/time-zone.js';
-import { parsePipeline } from './parse-pipeline.js';
+import type { Query } from '../filters/query.ts';
+import { quote } from '../filters/query-reader.ts';
+import { withPeriods } from '../filters/time-periods.ts';
+import { instantOf, timeZoneNamed } from '../search/time-zone.ts';
+import { parsePipeline } from './parse-pipeline.ts';
 
 /** Replaces the dates and times in filters on `_time` by the instants that they mean in the zone. Throws BAD_REQUEST. */
 export function withTimesIn(timeZone: string | undefined, text: string): string {

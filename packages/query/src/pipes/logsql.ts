@@ -3,7 +3,7 @@
  * value can change the structure of the query.
  */
 import { MendlogError } from '@mendlog/core';
-import { quote, REGEX_BODY } from '../filters/query-reader.js';
+import { quote, REGEX_BODY } from '../filters/query-reader.ts';
 
 /** What `logsql` can put into a query. A `Date` becomes its ISO time. A result of `logsql` is no value. */
 export type QueryValue = (string & { readonly isQuery?: never }) | number | bigint | boolean | Date;

@@ -3,10 +3,10 @@
  * value, and `sort` ranks them above every number.
  */
 
-import { quotedName } from '../filters/query-reader.js';
-import type { FilterHint } from './filter-hints.js';
-import { BUILT_IN_FIELDS, type Pipe } from './pipe.js';
-import { inputsOf } from './pipeline-fields.js';
+import { quotedName } from '../filters/query-reader.ts';
+import type { FilterHint } from './filter-hints.ts';
+import { BUILT_IN_FIELDS, type Pipe } from './pipe.ts';
+import { inputsOf } from './pipeline-fields.ts';
 
 /**
  * A filter for the values that need no hint: numbers, durations, sizes, times, and `-` or an empty string for no value.

@@ -1,8 +1,8 @@
 /** Parses the pipes that extract new fields from the text of another field. */
 
-import { QUERY_LIMITS, queryError } from '../filters/query.js';
-import type { Extraction, ExtractPipe, RegexpPipe, UnpackPipe } from './pipe.js';
-import type { PipeReader } from './pipe-reader.js';
+import { QUERY_LIMITS, queryError } from '../filters/query.ts';
+import type { Extraction, ExtractPipe, RegexpPipe, UnpackPipe } from './pipe.ts';
+import type { PipeReader } from './pipe-reader.ts';
 
 const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' };
 /** Matches the start of a named group, or an escape or character class, whose content must not be mistaken for one. */

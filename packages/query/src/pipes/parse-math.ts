@@ -1,9 +1,9 @@
 /** Parses `math expression [as] name, …` into steps in postfix order. */
 
-import { amountOf, DURATION } from '../filters/amounts.js';
-import { QUERY_LIMITS, queryError } from '../filters/query.js';
-import type { MathPipe, MathStep } from './pipe.js';
-import type { PipeReader } from './pipe-reader.js';
+import { amountOf, DURATION } from '../filters/amounts.ts';
+import { QUERY_LIMITS, queryError } from '../filters/query.ts';
+import type { MathPipe, MathStep } from './pipe.ts';
+import type { PipeReader } from './pipe-reader.ts';
 
 /** The binary operators, lowest precedence first. As in LogsQL, all of them are left-associative. */
 const OPERATORS = [/default\b/iy, /[+-]/y, /[*/%]/y, /\^/y];

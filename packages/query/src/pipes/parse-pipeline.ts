@@ -1,11 +1,11 @@
 /** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL. */
 
 import { lruCache } from '@mendlog/core';
-import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
-import type { Listeners } from '../filters/query-reader.js';
-import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.js';
-import { parseMath } from './parse-math.js';
-import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.js';
+import { QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
+import type { Listeners } from '../filters/query-reader.ts';
+import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.ts';
+import { parseMath } from './parse-math.ts';
+import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.ts';
 import {
   type ContextPipe,
   NO_LIMIT,
@@ -13,9 +13,9 @@ import {
   type Pipeline,
   type RenamePipe,
   type SortPipe,
-} from './pipe.js';
-import { PipeReader } from './pipe-reader.js';
-import { termsIn } from './pipeline-fields.js';
+} from './pipe.ts';
+import { PipeReader } from './pipe-reader.ts';
+import { termsIn } from './pipeline-fields.ts';
 
 const PARSERS = {
   stats: parseStats,

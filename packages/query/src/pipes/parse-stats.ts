@@ -1,9 +1,9 @@
 /** Parses the pipes that form groups. */
 
-import { amountOf } from '../filters/amounts.js';
-import { ALL_RECORDS, queryError } from '../filters/query.js';
-import { type GroupKey, NO_LIMIT, type StatsFunction, type StatsPipe } from './pipe.js';
-import type { PipeReader } from './pipe-reader.js';
+import { amountOf } from '../filters/amounts.ts';
+import { ALL_RECORDS, queryError } from '../filters/query.ts';
+import { type GroupKey, NO_LIMIT, type StatsFunction, type StatsPipe } from './pipe.ts';
+import type { PipeReader } from './pipe-reader.ts';
 
 export const FUNCTIONS = [
   'count',

@@ -1,10 +1,10 @@
 /** Reads the parts that pipes share: keywords, names, lists, numbers and filters. */
 
 import { similarName } from '@mendlog/core';
-import { parseQuery } from '../filters/parse-query.js';
-import { ALL_RECORDS, QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
-import { INTERVAL, QueryReader, REGEX_BODY } from '../filters/query-reader.js';
-import { NO_LIMIT } from './pipe.js';
+import { parseQuery } from '../filters/parse-query.ts';
+import { ALL_RECORDS, QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
+import { INTERVAL, QueryReader, REGEX_BODY } from '../filters/query-reader.ts';
+import { NO_LIMIT } from './pipe.ts';
 
 const WORD = /[^\s,():|"'`]+/y;
 /**

@@ -1,6 +1,6 @@
 /** The syntax tree of a query with pipes. `top`, `uniq`, `patterns` and `field_names` are forms of `stats`, and `limit` of `sort`. */
 
-import type { Query } from '../filters/query.js';
+import type { Query } from '../filters/query.ts';
 
 export const BUILT_IN_FIELDS: readonly string[] = [
   '_time',

@@ -1,8 +1,8 @@
 /** Which fields a query reads, and which it returns. */
 
 import { similarName } from '@mendlog/core';
-import { partsOf, type Query } from '../filters/query.js';
-import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe.js';
+import { partsOf, type Query } from '../filters/query.ts';
+import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe.ts';
 
 export interface FieldUse {
   /** The names and `prefix*` patterns that are read from records. */

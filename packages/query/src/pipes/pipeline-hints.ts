@@ -3,14 +3,14 @@
  * rows that the earlier pipes produce.
  */
 
-import { ALL_RECORDS } from '../filters/query.js';
-import { quotedName } from '../filters/query-reader.js';
-import { type FilterHint, filterHints } from './filter-hints.js';
-import { numberHints } from './number-hints.js';
-import { splitPipeline } from './parse-pipeline.js';
-import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.js';
-import { addedFields, fieldUse, hasField, inputsOf, termsIn } from './pipeline-fields.js';
-import { hasAges } from './query-time.js';
+import { ALL_RECORDS } from '../filters/query.ts';
+import { quotedName } from '../filters/query-reader.ts';
+import { type FilterHint, filterHints } from './filter-hints.ts';
+import { numberHints } from './number-hints.ts';
+import { splitPipeline } from './parse-pipeline.ts';
+import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.ts';
+import { addedFields, fieldUse, hasField, inputsOf, termsIn } from './pipeline-fields.ts';
+import { hasAges } from './query-time.ts';
 
 export function pipelineHints(text: string, { filter, pipes }: Pipeline): FilterHint[] {
   return [

@@ -1,12 +1,12 @@
 /** Decides how a query runs: as pages of records in time order, or as one aggregate over all of them. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import type { Query } from '../filters/query.js';
-import { type TimeZone, timeZoneNamed } from '../search/time-zone.js';
-import { parsePipeline } from './parse-pipeline.js';
-import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.js';
-import { addedFields, hasField, removedFields } from './pipeline-fields.js';
-import { hasAges, periodOf, windowOfAges, withRates, withTimes } from './query-time.js';
+import type { Query } from '../filters/query.ts';
+import { type TimeZone, timeZoneNamed } from '../search/time-zone.ts';
+import { parsePipeline } from './parse-pipeline.ts';
+import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.ts';
+import { addedFields, hasField, removedFields } from './pipeline-fields.ts';
+import { hasAges, periodOf, windowOfAges, withRates, withTimes } from './query-time.ts';
 
 /** The options that, with the query's text, are all that a replica needs to make the same plan as the coordinator. */
 export interface PlanOptions {

@@ -1,9 +1,9 @@
 /** The parts of a query that depend on when it runs and on its time range: `_time:5m` and `rate()`. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import type { Query } from '../filters/query.js';
-import type { MathStep, Pipe, Pipeline } from './pipe.js';
-import { termsIn } from './pipeline-fields.js';
+import type { Query } from '../filters/query.ts';
+import type { MathStep, Pipe, Pipeline } from './pipe.ts';
+import { termsIn } from './pipeline-fields.ts';
 
 export function hasAges(pipeline: Pipeline): boolean {
   return termsIn(pipeline).some((term) => term.kind === 'range' && term.of === 'age');

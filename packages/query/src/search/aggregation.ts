@@ -1,15 +1,15 @@
 /** Collects the partial results of a query's first aggregate. */
 
 import { type PackedGroup, packItems } from '@mendlog/core';
-import type { CompiledPlan, QueryRows } from '../matcher/compiled-query.js';
-import type { Matches } from '../matcher/matches.js';
+import type { CompiledPlan, QueryRows } from '../matcher/compiled-query.ts';
+import type { Matches } from '../matcher/matches.ts';
 import {
   type AggregateGoal,
   type Collected,
   type Collector,
   type Extent,
   timesOverlap,
-} from './collector.js';
+} from './collector.ts';
 
 /**
  * Partial results are merged only once they exceed the size of the merged result by this much, so that all merging

@@ -1,5 +1,5 @@
 /** Keeps how each partition is read, for a filter that runs on new records as they arrive. */
-import { type Reading, type ReadingOptions, readingOf } from './reading.js';
+import { type Reading, type ReadingOptions, readingOf } from './reading.ts';
 
 /** How long a partition's `timeZone` and `logFormat` are cached, and so how soon a change takes effect. */
 const TTL_MS = 10_000;

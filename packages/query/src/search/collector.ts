@@ -3,8 +3,8 @@
  * merges their results into a collector of the same kind.
  */
 import type { IndexRange, PackedGroup, TimeWindow } from '@mendlog/core';
-import type { Matches } from '../matcher/matches.js';
-import type { HitPosition } from './hit-order.js';
+import type { Matches } from '../matcher/matches.ts';
+import type { HitPosition } from './hit-order.ts';
 
 /** A window that covers all times. Its ends are finite, so that it is valid in messages. */
 export const ALL_TIME: TimeWindow = { fromMs: Number.MIN_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };

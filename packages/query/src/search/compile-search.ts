@@ -1,12 +1,12 @@
 /** Turns the text and goal of a search into what runs on a partition. */
 
-import type { CompiledPlan, CompiledQuery, Matcher } from '../matcher/compiled-query.js';
-import { type PlanOptions, planQuery } from '../pipes/plan.js';
-import { Aggregation } from './aggregation.js';
-import type { Collector, SearchGoal } from './collector.js';
-import { type ReadingOptions, readingOf } from './reading.js';
-import type { PartitionSearch } from './scan-blocks.js';
-import { TopHits } from './top-hits.js';
+import type { CompiledPlan, CompiledQuery, Matcher } from '../matcher/compiled-query.ts';
+import { type PlanOptions, planQuery } from '../pipes/plan.ts';
+import { Aggregation } from './aggregation.ts';
+import type { Collector, SearchGoal } from './collector.ts';
+import { type ReadingOptions, readingOf } from './reading.ts';
+import type { PartitionSearch } from './scan-blocks.ts';
+import { TopHits } from './top-hits.ts';
 
 export interface SearchDefinition {
   readonly partition: string;

@@ -4,7 +4,7 @@
  */
 
 import { type LruCache, lruCache, type TimeWindow } from '@mendlog/core';
-import { ALL_TIME } from './collector.js';
+import { ALL_TIME } from './collector.ts';
 
 export class EventTimeCache {
   readonly #entries: LruCache<string, TimeWindow>;

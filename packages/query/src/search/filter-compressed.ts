@@ -1,8 +1,8 @@
 /** Filters a store's compressed ranges. It reads only the blocks whose tokens and times can give a result. */
 
 import type { ColumnParts, CompressedBlock, CompressedRange, DetectedTimes, TimeWindow } from '@mendlog/core';
-import type { CompiledQuery } from '../matcher/compiled-query.js';
-import { ALL_TIME, joinTimes, wantsOldestFirst } from './collector.js';
+import type { CompiledQuery } from '../matcher/compiled-query.ts';
+import { ALL_TIME, joinTimes, wantsOldestFirst } from './collector.ts';
 import {
   type ColumnScanner,
   type PartitionSearch,
@@ -11,8 +11,8 @@ import {
   type SearchSteps,
   scanColumns,
   scanFrames,
-} from './scan-blocks.js';
-import { instantsOf, type TimeZone } from './time-zone.js';
+} from './scan-blocks.ts';
+import { instantsOf, type TimeZone } from './time-zone.ts';
 
 /** A block that still has to be scanned, and the byte ranges of its body to read next. */
 interface Pending {

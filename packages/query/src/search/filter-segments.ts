@@ -15,12 +15,12 @@ import {
   type VersionRange,
   versionAfter,
 } from '@mendlog/core';
-import type { Matcher } from '../matcher/compiled-query.js';
-import { ALL_TIME, type Collected, joinTimes, NO_TIME } from './collector.js';
-import { collectorFor, compileDefinition, type SearchDefinition } from './compile-search.js';
-import { filterCompressed, withTimesOf } from './filter-compressed.js';
-import { isSameDigest } from './outline.js';
-import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.js';
+import type { Matcher } from '../matcher/compiled-query.ts';
+import { ALL_TIME, type Collected, joinTimes, NO_TIME } from './collector.ts';
+import { collectorFor, compileDefinition, type SearchDefinition } from './compile-search.ts';
+import { filterCompressed, withTimesOf } from './filter-compressed.ts';
+import { isSameDigest } from './outline.ts';
+import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.ts';
 
 /**
  * The version of the search semantics. Raise it when a query matches, orders or merges differently. Only nodes with the

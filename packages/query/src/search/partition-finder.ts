@@ -1,16 +1,16 @@
 /** Finds the partitions in which any record matches a filter. It stops searching a partition at its first match. */
 
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
-import type { CompiledPlan, Matcher } from '../matcher/compiled-query.js';
-import type { Matches } from '../matcher/matches.js';
-import { planQuery } from '../pipes/plan.js';
+import type { CompiledPlan, Matcher } from '../matcher/compiled-query.ts';
+import type { Matches } from '../matcher/matches.ts';
+import { planQuery } from '../pipes/plan.ts';
 import {
   type AggregateGoal,
   type Collected,
   type Collector,
   type Extent,
   timesOverlap,
-} from './collector.js';
+} from './collector.ts';
 
 interface FinderOptions {
   readonly window: TimeWindow;

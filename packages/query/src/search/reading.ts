@@ -1,7 +1,7 @@
 /** How the lines of a partition are read: in its time zone, and by its own format if it has one. */
 import type { PartitionOptions } from '@mendlog/core/cluster';
-import { type CompiledFormat, compileFormat } from '../log-format/compile-format.js';
-import { type TimeZone, timeZoneNamed } from './time-zone.js';
+import { type CompiledFormat, compileFormat } from '../log-format/compile-format.ts';
+import { type TimeZone, timeZoneNamed } from './time-zone.ts';
 
 export type ReadingOptions = Pick<PartitionOptions, 'timeZone' | 'logFormat'>;
 

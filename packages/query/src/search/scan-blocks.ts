@@ -1,7 +1,7 @@
 /** Collects the matches in blocks that have been read. It needs no store, so another thread can do it. */
 import { type ColumnParts, itemStart, type PackedGroup } from '@mendlog/core';
-import type { ColumnMatches, CompiledQuery } from '../matcher/compiled-query.js';
-import type { Collector } from './collector.js';
+import type { ColumnMatches, CompiledQuery } from '../matcher/compiled-query.ts';
+import type { Collector } from './collector.ts';
 
 export interface PartitionSearch {
   readonly partition: string;

@@ -1,6 +1,6 @@
 /** Keeps the first page of hits, in bounded memory, whatever order they are found in. */
 import { frameVersion, itemAt, LIMITS, ORIGIN_HIGHEST, ORIGIN_LOWEST, type PackedGroup } from '@mendlog/core';
-import type { Matches } from '../matcher/matches.js';
+import type { Matches } from '../matcher/matches.ts';
 import {
   type Collected,
   type Collector,
@@ -10,8 +10,8 @@ import {
   type SearchGoal,
   timesOverlap,
   wantsOldestFirst,
-} from './collector.js';
-import { type compareHits, type HitPosition, hitOrder } from './hit-order.js';
+} from './collector.ts';
+import { type compareHits, type HitPosition, hitOrder } from './hit-order.ts';
 
 /** Sorts extents by the earliest position that their records can have in the results. */
 export function inResultOrder<Item extends Extent>(extents: Item[], goal: SearchGoal): Item[] {

@@ -1,8 +1,8 @@
 /** Judges a change of a partition's time zone by the distance of its records' times from their write times. */
 import { itemAt, type PackedGroup, readFrame } from '@mendlog/core';
-import type { Matcher } from '../matcher/compiled-query.js';
-import { planQuery } from '../pipes/plan.js';
-import { type ReadingOptions, readingOf } from './reading.js';
+import type { Matcher } from '../matcher/compiled-query.ts';
+import { planQuery } from '../pipes/plan.ts';
+import { type ReadingOptions, readingOf } from './reading.ts';
 
 /** How far a current line's time may be from its write time, through delay or a wrong clock. */
 const CLOSE_MS = 10 * 60_000;

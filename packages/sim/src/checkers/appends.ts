@@ -11,12 +11,12 @@
  * versions.ts checks real-time order across clients, including puts.
  */
 import { compareVersions, formatVersion, groupValues, type Version } from '@mendlog/core';
-import type { History } from '../history/history.js';
-import type { FinalRead, Operation, Trim } from '../history/history-line.js';
-import { type CheckReport, describeOperation, describeValue, ReportBuilder } from './check-report.js';
-import { groupsOf } from './groups.js';
-import { mayHaveTaken } from './trims.js';
-import { appendsWithVersions, judgeOrder } from './version-order.js';
+import type { History } from '../history/history.ts';
+import type { FinalRead, Operation, Trim } from '../history/history-line.ts';
+import { type CheckReport, describeOperation, describeValue, ReportBuilder } from './check-report.ts';
+import { groupsOf } from './groups.ts';
+import { mayHaveTaken } from './trims.ts';
+import { appendsWithVersions, judgeOrder } from './version-order.ts';
 
 /** Checks I9, exactly-once append. Appends to a partition without a final read are left unchecked. */
 export function checkExactlyOnce(history: History): CheckReport {

@@ -1,15 +1,15 @@
 /** Runs every history check. */
-import type { History } from '../history/history.js';
-import { checkExactlyOnce, checkSessionOrder } from './appends.js';
-import type { CheckReport } from './check-report.js';
-import { checkLinearizable } from './linearizable.js';
-import { checkTrimmed } from './trims.js';
+import type { History } from '../history/history.ts';
+import { checkExactlyOnce, checkSessionOrder } from './appends.ts';
+import type { CheckReport } from './check-report.ts';
+import { checkLinearizable } from './linearizable.ts';
+import { checkTrimmed } from './trims.ts';
 import {
   checkMonotonicReads,
   checkReadsAfterWrites,
   checkUniqueVersions,
   checkWriteOrder,
-} from './versions.js';
+} from './versions.ts';
 
 const CHECKS: readonly ((history: History) => CheckReport)[] = [
   checkLinearizable,

@@ -3,7 +3,7 @@
  * counted but only the first few are kept, because a broken cluster violates an invariant thousands of times.
  */
 import { formatVersion } from '@mendlog/core';
-import type { Operation } from '../history/history-line.js';
+import type { Operation } from '../history/history-line.ts';
 
 /** The ID of an invariant that a history check covers. docs/internals/invariants.md defines them. */
 export type Invariant = 'I3' | 'I4' | 'I5' | 'I6' | 'I9' | 'I10' | 'I40';

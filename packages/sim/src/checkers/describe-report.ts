@@ -1,5 +1,5 @@
 /** Formats a report as lines of text, with bounded length. */
-import { type CheckReport, describeOperation, type Violation } from './check-report.js';
+import { type CheckReport, describeOperation, type Violation } from './check-report.ts';
 
 const OPERATIONS_SHOWN_MAX = 12;
 

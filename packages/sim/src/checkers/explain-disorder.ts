@@ -7,9 +7,9 @@
  * (delta debugging, Zeller and Hildebrandt, IEEE TSE 2002), as long as the rest is still not linearizable, so
  * the result is a counterexample by itself.
  */
-import type { Operation } from '../history/history-line.js';
-import { orderRegister } from './register-order.js';
-import type { Interval } from './register-units.js';
+import type { Operation } from '../history/history-line.ts';
+import { orderRegister } from './register-order.ts';
+import type { Interval } from './register-units.ts';
 
 export interface Disorder {
   /** The operation whose completion made the history non-linearizable. */

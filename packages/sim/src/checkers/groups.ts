@@ -1,6 +1,6 @@
 /** Groups operations that are checked together: by key, partition or client. */
 import { groupValues } from '@mendlog/core';
-import type { Operation } from '../history/history-line.js';
+import type { Operation } from '../history/history-line.ts';
 
 /** Groups items by `name`, in order of first occurrence. */
 export function groupsOf<Item>(items: readonly Item[], name: (item: Item) => string): Item[][] {

@@ -4,13 +4,13 @@
  * Linearizability is local (Herlihy and Wing, TOPLAS 1990): a history is linearizable if each object's
  * history is. So each key is checked separately (Horn and Kroening's P-compositionality, FORTE 2015).
  */
-import type { History } from '../history/history.js';
-import type { Operation } from '../history/history-line.js';
-import { type CheckReport, describeOperation, ReportBuilder, type Violation } from './check-report.js';
-import { explainDisorder } from './explain-disorder.js';
-import { groupsOf, keyName } from './groups.js';
-import { orderRegister } from './register-order.js';
-import { intervalsOf } from './register-units.js';
+import type { History } from '../history/history.ts';
+import type { Operation } from '../history/history-line.ts';
+import { type CheckReport, describeOperation, ReportBuilder, type Violation } from './check-report.ts';
+import { explainDisorder } from './explain-disorder.ts';
+import { groupsOf, keyName } from './groups.ts';
+import { orderRegister } from './register-order.ts';
+import { intervalsOf } from './register-units.ts';
 
 interface DisorderViolation extends Violation {
   /** A linearization of the longest linearizable prefix. */

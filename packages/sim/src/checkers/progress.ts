@@ -11,8 +11,8 @@
  *
  * Also checks I32, that short pauses of a node fail no call.
  */
-import type { Outcome } from '../history/history-line.js';
-import { namedGroupsOf } from './groups.js';
+import type { Outcome } from '../history/history-line.ts';
+import { namedGroupsOf } from './groups.ts';
 
 export interface TimedCall {
   readonly client: string;

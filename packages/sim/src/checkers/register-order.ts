@@ -21,8 +21,8 @@
  * bounded concurrency, so no search budget is needed. The tests compare the result with an exhaustive search
  * on small histories and with Lowe's search on longer ones.
  */
-import { type Interval, type Unit, unitsOf } from './register-units.js';
-import { Deletes, UnitsByEnd, UnitsByStart } from './unit-queues.js';
+import { type Interval, type Unit, unitsOf } from './register-units.ts';
+import { Deletes, UnitsByEnd, UnitsByStart } from './unit-queues.ts';
 
 export interface RegisterOrder {
   readonly linearizable: boolean;

@@ -6,8 +6,8 @@
  * call a cluster ("Testing Shared Memories", SIAM J. Comput. 1997). Each delete and each get that found
  * nothing is a separate unit, because any delete may explain any such get.
  */
-import type { Operation } from '../history/history-line.js';
-import { groupsOf } from './groups.js';
+import type { Operation } from '../history/history-line.ts';
+import { groupsOf } from './groups.ts';
 
 /** An operation and the interval in which it may have taken effect. */
 export interface Interval {

@@ -19,8 +19,8 @@
  * unknown outcome, so such appends are identified by value instead of by version.
  */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
-import type { CheckReport } from './check-report.js';
-import { ScanReports } from './scan-reports.js';
+import type { CheckReport } from './check-report.ts';
+import { ScanReports } from './scan-reports.ts';
 
 export interface ScannedRecord {
   readonly version: Version;

@@ -1,5 +1,5 @@
 /** Collects scan violations into check reports. All are counted, and the first few are kept. */
-import { type CheckReport, type Invariant, VIOLATIONS_KEPT_MAX, type Violation } from './check-report.js';
+import { type CheckReport, type Invariant, VIOLATIONS_KEPT_MAX, type Violation } from './check-report.ts';
 
 class Tally {
   readonly #invariant: Invariant;

@@ -6,9 +6,9 @@
  * checkExactlyOnce does not count an append as lost if a trim may have removed it.
  */
 import { formatVersion } from '@mendlog/core';
-import type { History } from '../history/history.js';
-import type { Operation, Trim } from '../history/history-line.js';
-import { type CheckReport, describeValue, ReportBuilder } from './check-report.js';
+import type { History } from '../history/history.ts';
+import type { Operation, Trim } from '../history/history-line.ts';
+import { type CheckReport, describeValue, ReportBuilder } from './check-report.ts';
 
 /** Whether the trim may have removed this append. A trim with an unknown outcome may take effect later. */
 export function mayHaveTaken({ to, end, outcome }: Trim, { version, start }: Operation): boolean {

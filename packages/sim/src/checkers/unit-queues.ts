@@ -2,7 +2,7 @@
  * The queues of remaining units used by register-order.ts: by end time, by start time, and enabled deletes.
  * Each makes one pass over its units and skips those taken through another queue.
  */
-import type { Unit } from './register-units.js';
+import type { Unit } from './register-units.ts';
 
 export class UnitsByEnd {
   readonly #units: readonly Unit[];

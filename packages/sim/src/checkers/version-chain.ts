@@ -9,10 +9,10 @@
  * A call that only a hidden write explains counts as unchecked.
  */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
-import type { History } from '../history/history.js';
-import type { Operation } from '../history/history-line.js';
-import { type CheckReport, ReportBuilder } from './check-report.js';
-import { groupsOf, keyName } from './groups.js';
+import type { History } from '../history/history.ts';
+import type { Operation } from '../history/history-line.ts';
+import { type CheckReport, ReportBuilder } from './check-report.ts';
+import { groupsOf, keyName } from './groups.ts';
 
 interface Link {
   readonly write: Operation;

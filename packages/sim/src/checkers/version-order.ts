@@ -5,9 +5,9 @@
  * suffices, over `earlier` by end time and `later` by start time.
  */
 import { compareVersions, type Version } from '@mendlog/core';
-import type { History } from '../history/history.js';
-import type { Operation } from '../history/history-line.js';
-import { describeOperation, type ReportBuilder } from './check-report.js';
+import type { History } from '../history/history.ts';
+import type { Operation } from '../history/history-line.ts';
+import { describeOperation, type ReportBuilder } from './check-report.ts';
 
 export interface Versioned {
   readonly operation: Operation;

@@ -9,11 +9,11 @@
  *                           keys, appends included, has the higher version
  */
 import { formatVersion, type Version } from '@mendlog/core';
-import type { History } from '../history/history.js';
-import type { Operation } from '../history/history-line.js';
-import { type CheckReport, describeValue, ReportBuilder } from './check-report.js';
-import { groupsOf, keyName } from './groups.js';
-import { appendsWithVersions, judgeOrder, versionedOf } from './version-order.js';
+import type { History } from '../history/history.ts';
+import type { Operation } from '../history/history-line.ts';
+import { type CheckReport, describeValue, ReportBuilder } from './check-report.ts';
+import { groupsOf, keyName } from './groups.ts';
+import { appendsWithVersions, judgeOrder, versionedOf } from './version-order.ts';
 
 interface ObservedRecord {
   readonly partition: string;

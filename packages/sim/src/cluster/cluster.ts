@@ -5,11 +5,11 @@ import { rankedMembers } from '@mendlog/core';
 import { type Membership, membersOf } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
-import type { Scenario } from '../scenario.js';
-import { Network } from '../world/network.js';
-import { SimProcess } from '../world/process.js';
-import type { World } from '../world/world.js';
-import { Machine, type NodeObserver } from './machine.js';
+import type { Scenario } from '../scenario.ts';
+import { Network } from '../world/network.ts';
+import { SimProcess } from '../world/process.ts';
+import type { World } from '../world/world.ts';
+import { Machine, type NodeObserver } from './machine.ts';
 
 const SECRET = 'the secret of a simulated cluster';
 

@@ -16,9 +16,9 @@ import type { KnownLayout, TokenEntry } from '@mendlog/core/cluster';
 import type { ClusterIdentity, SeenPositions, StoreRun } from '@mendlog/core/repair';
 import { loadKernel } from '@mendlog/merkle';
 import type { MembershipNote } from '@mendlog/node';
-import { BlockVolume } from '../storage/block-volume.js';
-import type { SimProcess } from '../world/process.js';
-import type { World } from '../world/world.js';
+import { BlockVolume } from '../storage/block-volume.ts';
+import type { SimProcess } from '../world/process.ts';
+import type { World } from '../world/world.ts';
 
 /** The node metadata that a data directory holds beside the store. */
 export interface Metadata {

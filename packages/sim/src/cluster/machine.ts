@@ -17,16 +17,16 @@ import {
 } from '@mendlog/node/internal';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { BlockStore } from '@mendlog/storage/engine';
-import { BlockVolume } from '../storage/block-volume.js';
-import type { Network } from '../world/network.js';
-import { type ClockError, SimProcess } from '../world/process.js';
-import type { World } from '../world/world.js';
-import { Disk, kernel } from './disk.js';
-import { notesOf, SimLineage } from './metadata.js';
-import { openMirrored } from './mirrored-store.js';
-import { createServer } from './server.js';
-import { sideFilesOn } from './side-files.js';
-import { SimStore, type StoreObserver } from './store.js';
+import { BlockVolume } from '../storage/block-volume.ts';
+import type { Network } from '../world/network.ts';
+import { type ClockError, SimProcess } from '../world/process.ts';
+import type { World } from '../world/world.ts';
+import { Disk, kernel } from './disk.ts';
+import { notesOf, SimLineage } from './metadata.ts';
+import { openMirrored } from './mirrored-store.ts';
+import { createServer } from './server.ts';
+import { sideFilesOn } from './side-files.ts';
+import { SimStore, type StoreObserver } from './store.ts';
 
 /** The matcher of all simulated nodes. Its cache must be emptied before a run, or a replay could differ. */
 export const matcher = loadMatcher();

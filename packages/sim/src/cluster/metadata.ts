@@ -8,8 +8,8 @@ import {
 } from '@mendlog/core/repair';
 import type { NodeNotes } from '@mendlog/node';
 import type { Lineage } from '@mendlog/node/internal';
-import type { Disk, Metadata } from './disk.js';
-import type { SimStore } from './store.js';
+import type { Disk, Metadata } from './disk.ts';
+import type { SimStore } from './store.ts';
 
 export function notesOf(disk: Disk, store: SimStore): NodeNotes {
   const { meta } = disk;

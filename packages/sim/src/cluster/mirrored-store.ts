@@ -5,12 +5,12 @@
 
 import { frameVersion, itemsOf } from '@mendlog/core';
 import type { BlockStore, DecodedCommand } from '@mendlog/storage/engine';
-import type { BlockVolume } from '../storage/block-volume.js';
-import { groupsOf, mirrorCommand } from '../storage/mirror-command.js';
-import type { SimProcess } from '../world/process.js';
-import type { World } from '../world/world.js';
-import { type Disk, recordName } from './disk.js';
-import type { StoreObserver } from './store.js';
+import type { BlockVolume } from '../storage/block-volume.ts';
+import { groupsOf, mirrorCommand } from '../storage/mirror-command.ts';
+import type { SimProcess } from '../world/process.ts';
+import type { World } from '../world/world.ts';
+import { type Disk, recordName } from './disk.ts';
+import type { StoreObserver } from './store.ts';
 
 interface NodeContext {
   readonly world: World;

@@ -18,8 +18,8 @@ import {
   ServedConnections,
   type ServedConnectionsOptions,
 } from '@mendlog/transport/served-connections';
-import type { Listener, Network } from '../world/network.js';
-import type { SimProcess } from '../world/process.js';
+import type { Listener, Network } from '../world/network.ts';
+import type { SimProcess } from '../world/process.ts';
 
 interface ServerPorts extends Pick<ServedConnectionsOptions<GuardedRequest>, 'grant'> {
   readonly network: Network;

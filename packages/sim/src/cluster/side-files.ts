@@ -1,7 +1,7 @@
 /** The files beside a store, on a simulated disk. A save is atomic, and a crash loses one that is in progress. */
 import type { OpenSideFile } from '@mendlog/node/internal';
-import type { SimProcess } from '../world/process.js';
-import { type Disk, FLUSH_MS_MAX } from './disk.js';
+import type { SimProcess } from '../world/process.ts';
+import { type Disk, FLUSH_MS_MAX } from './disk.ts';
 
 export function sideFilesOn(disk: Disk, process: SimProcess): OpenSideFile {
   return ({ name, shape }) => {

@@ -20,8 +20,8 @@ import {
 } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import type { MembershipNote } from '@mendlog/node';
-import type { SimProcess } from '../world/process.js';
-import { type Disk, recordName, type StoredRecord } from './disk.js';
+import type { SimProcess } from '../world/process.ts';
+import { type Disk, recordName, type StoredRecord } from './disk.ts';
 
 /** The hooks through which the invariant checks observe what a store flushes. */
 export interface StoreObserver {

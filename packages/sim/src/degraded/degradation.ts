@@ -3,7 +3,7 @@
  * default settings.
  */
 import { preferenceList } from '@mendlog/core';
-import type { Random } from '../world/random.js';
+import type { Random } from '../world/random.ts';
 
 /**
  * The kinds of lasting fault, indexed by the seed modulo their number. `no fault` is a control, which shows that the

@@ -16,14 +16,14 @@ import {
   type Finding,
   ms,
   type Timeline,
-} from '../checkers/progress.js';
-import { recordName } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { SteadyWorkload } from '../workloads/steady.js';
-import type { WorkloadContext } from '../workloads/workload.js';
-import { LONG_WAIT } from '../world/socket.js';
-import type { Degradation } from './degradation.js';
-import { lastingFaults } from './lasting-faults.js';
+} from '../checkers/progress.ts';
+import { recordName } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { SteadyWorkload } from '../workloads/steady.ts';
+import type { WorkloadContext } from '../workloads/workload.ts';
+import { LONG_WAIT } from '../world/socket.ts';
+import type { Degradation } from './degradation.ts';
+import { lastingFaults } from './lasting-faults.ts';
 
 const WARM_UP_MS = 500;
 const BASELINE_MS = 500;

@@ -1,12 +1,12 @@
 /** Begins each kind of lasting fault. All of them leave a healthy, connected quorum of every partition. */
 import { bytesCodec } from '@mendlog/client';
-import type { Cluster } from '../cluster/cluster.js';
-import { Disk, FLUSH_MS_MAX } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { connectionsFrom, linksBetween } from '../faults/fault.js';
-import type { Link } from '../world/network.js';
-import { MBIT_BYTES } from '../world/wire.js';
-import type { Degradation, LastingFaultKind } from './degradation.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { Disk, FLUSH_MS_MAX } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { connectionsFrom, linksBetween } from '../faults/fault.ts';
+import type { Link } from '../world/network.ts';
+import { MBIT_BYTES } from '../world/wire.ts';
+import type { Degradation, LastingFaultKind } from './degradation.ts';
 
 interface Target extends Degradation {
   readonly cluster: Cluster;

@@ -5,17 +5,17 @@
 
 import { majorityOf } from '@mendlog/core/quorum';
 import { hasPassed } from '@mendlog/core/repair';
-import type { Cluster } from '../cluster/cluster.js';
-import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { BlockVolume } from '../storage/block-volume.js';
-import { withFlippedBit } from '../storage/sim-drive.js';
-import { findingsOf } from '../storage/store-damage.js';
-import { SimProcess } from '../world/process.js';
-import type { Random } from '../world/random.js';
-import type { World } from '../world/world.js';
-import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.js';
-import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { Disk, recordName, type StoredRecord } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { BlockVolume } from '../storage/block-volume.ts';
+import { withFlippedBit } from '../storage/sim-drive.ts';
+import { findingsOf } from '../storage/store-damage.ts';
+import { SimProcess } from '../world/process.ts';
+import type { Random } from '../world/random.ts';
+import type { World } from '../world/world.ts';
+import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.ts';
+import type { DATA_LOSS_FAULTS } from './fault-kinds.ts';
 
 type DiskFaultKind =
   'slow disk' | 'hung disk' | 'disk full' | 'corrupt records' | (typeof DATA_LOSS_FAULTS)[number];

@@ -1,13 +1,13 @@
 /** Begins faults at random times and ends each after a while, or when the run heals. */
-import type { Cluster } from '../cluster/cluster.js';
-import type { Machine } from '../cluster/machine.js';
-import type { Link } from '../world/network.js';
-import type { Random } from '../world/random.js';
-import { diskFaults } from './disk-faults.js';
-import { type Fault, type Snapshot, snapshotOf } from './fault.js';
-import type { FaultKind } from './fault-kinds.js';
-import { networkFaults } from './network-faults.js';
-import { processFaults } from './process-faults.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Machine } from '../cluster/machine.ts';
+import type { Link } from '../world/network.ts';
+import type { Random } from '../world/random.ts';
+import { diskFaults } from './disk-faults.ts';
+import { type Fault, type Snapshot, snapshotOf } from './fault.ts';
+import type { FaultKind } from './fault-kinds.ts';
+import { networkFaults } from './network-faults.ts';
+import { processFaults } from './process-faults.ts';
 
 const FAULTS: Record<FaultKind, Fault> = { ...networkFaults, ...processFaults, ...diskFaults };
 const TWO_DAYS_MS = 172_800_000;

@@ -1,9 +1,9 @@
-import type { Cluster } from '../cluster/cluster.js';
-import { Disk } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import type { Link } from '../world/network.js';
-import type { Random } from '../world/random.js';
-import type { World } from '../world/world.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { Disk } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import type { Link } from '../world/network.ts';
+import type { Random } from '../world/random.ts';
+import type { World } from '../world/world.ts';
 
 export interface FaultContext {
   readonly cluster: Cluster;

@@ -1,8 +1,8 @@
 /** Network faults: partitions, firewalls, resets, half-open connections, stale DNS names, delays and slow links. */
-import type { Link } from '../world/network.js';
-import { type LinkShape, MBIT_BYTES } from '../world/wire.js';
-import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween } from './fault.js';
-import type { NETWORK_FAULTS, SOCKET_FAULTS } from './fault-kinds.js';
+import type { Link } from '../world/network.ts';
+import { type LinkShape, MBIT_BYTES } from '../world/wire.ts';
+import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween } from './fault.ts';
+import type { NETWORK_FAULTS, SOCKET_FAULTS } from './fault-kinds.ts';
 
 export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS)[number], Fault> = {
   partition: (context) => cut(context, linksBetween(...sidesOf(context))),

@@ -1,6 +1,6 @@
 /** Pauses, crashes and shutdowns. A crash usually waits for an unflushed write, when there is most to lose. */
-import type { Machine } from '../cluster/machine.js';
-import { canTakeOut, type Fault, type FaultContext, isolate, lasting } from './fault.js';
+import type { Machine } from '../cluster/machine.ts';
+import { canTakeOut, type Fault, type FaultContext, isolate, lasting } from './fault.ts';
 
 export const processFaults: Record<'pause' | 'crash' | 'shutdown' | 'power cut', Fault> = {
   async pause(context) {

@@ -3,8 +3,8 @@
  * they disagree on the coordinator, but the other faults cause it too seldom to interleave the steps of two owners.
  */
 import { type ConditionPeers, forwardedFor, type NodeHandlers } from '@mendlog/node/internal';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Machine } from '../cluster/machine.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Machine } from '../cluster/machine.ts';
 
 /** Wraps a node's handlers in place. */
 export function misrouteSerialCalls(

@@ -1,5 +1,5 @@
 /** Counts the outcomes of operations for a summary line. Conflicts are not failures, and appear only if there are any. */
-import { type Operation, OUTCOMES } from './history-line.js';
+import { type Operation, OUTCOMES } from './history-line.ts';
 
 export function describeOutcomes(operations: readonly Operation[]): string {
   const others = operations.filter(({ condition }) => condition?.isConflict !== true);

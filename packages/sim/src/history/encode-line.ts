@@ -1,6 +1,6 @@
 /** Encodes a history line without its line feed. Fields are in the order of docs/internals/testing.md. */
 import { formatVersion } from '@mendlog/core';
-import type { HistoryLine } from './history-line.js';
+import type { HistoryLine } from './history-line.ts';
 
 export function encodeLine(line: HistoryLine): string {
   if (line.op === 'final') {

@@ -1,6 +1,6 @@
 /** Maps the error code of a failed call to its outcome, following docs/errors.md. */
 import type { ErrorCode } from '@mendlog/core';
-import type { OperationKind, Outcome } from './history-line.js';
+import type { OperationKind, Outcome } from './history-line.ts';
 
 /** Error codes that guarantee that nothing was written. */
 const REFUSED: ReadonlySet<ErrorCode> = new Set([

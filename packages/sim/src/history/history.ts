@@ -9,7 +9,7 @@ import {
   type HistoryLine,
   type Operation,
   type Trim,
-} from './history-line.js';
+} from './history-line.ts';
 
 export interface History {
   readonly operations: readonly Operation[];

@@ -19,7 +19,7 @@ import {
   type Operation,
   OUTCOMES,
   type Trim,
-} from './history-line.js';
+} from './history-line.ts';
 
 const WholeNumber = z.int().nonnegative();
 const Partition = checkedText(checkPartitionName);

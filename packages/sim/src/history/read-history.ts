@@ -3,9 +3,9 @@
  * number.
  */
 import { MendlogError } from '@mendlog/core';
-import { type History, HistoryCollector } from './history.js';
-import { HISTORY_LIMITS } from './history-line.js';
-import { parseLine } from './parse-line.js';
+import { type History, HistoryCollector } from './history.ts';
+import { HISTORY_LIMITS } from './history-line.ts';
+import { parseLine } from './parse-line.ts';
 
 const LINE_FEED = 10;
 

@@ -4,9 +4,9 @@
  */
 
 import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
-import type { Operation } from '../history/history-line.js';
-import type { World } from '../world/world.js';
-import type { RecordLedger } from './record-ledger.js';
+import type { Operation } from '../history/history-line.ts';
+import type { World } from '../world/world.ts';
+import type { RecordLedger } from './record-ledger.ts';
 
 export function checkAbandonedWrites(
   world: World,

@@ -19,10 +19,10 @@ import {
 } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { CatalogChangeObserver } from '@mendlog/node/internal';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Disk } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Disk } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
 
 /**
  * One proposed change: the content of a catalog entry and its ancestry. It stays the same plan whichever node proposes

@@ -2,9 +2,9 @@
  * Epilogues: scripted tests at the end of a run, on the healed cluster. Their faults go beyond those under which the
  * other invariants hold.
  */
-import type { Cluster } from '../cluster/cluster.js';
-import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
-import { versionOf } from '../workloads/recorder.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { Disk, recordName, type StoredRecord } from '../cluster/disk.ts';
+import { versionOf } from '../workloads/recorder.ts';
 
 const MERGE_MS = 3000;
 /** Time for a node and its peers to save what they have seen of each other's stores. */

@@ -1,15 +1,15 @@
 /** The checks at the end of a run: of the disks, and of the histories that the clients have recorded. */
-import { checkExactlyOnce } from '../checkers/appends.js';
-import { checkHistory } from '../checkers/check-history.js';
-import { describeReport } from '../checkers/describe-report.js';
-import { checkUniqueVersions } from '../checkers/versions.js';
-import type { History } from '../history/history.js';
-import type { FinalRead } from '../history/history-line.js';
-import { kindOfPartition, type PartitionKind } from '../scenario.js';
-import { differenceOfStores } from '../storage/compare-stores.js';
-import type { WorkloadContext } from '../workloads/workload.js';
-import { checkAbandonedWrites } from './abandoned-writes.js';
-import { checkKeysKept } from './final-state.js';
+import { checkExactlyOnce } from '../checkers/appends.ts';
+import { checkHistory } from '../checkers/check-history.ts';
+import { describeReport } from '../checkers/describe-report.ts';
+import { checkUniqueVersions } from '../checkers/versions.ts';
+import type { History } from '../history/history.ts';
+import type { FinalRead } from '../history/history-line.ts';
+import { kindOfPartition, type PartitionKind } from '../scenario.ts';
+import { differenceOfStores } from '../storage/compare-stores.ts';
+import type { WorkloadContext } from '../workloads/workload.ts';
+import { checkAbandonedWrites } from './abandoned-writes.ts';
+import { checkKeysKept } from './final-state.ts';
 
 export function checkDisks({ cluster, monitors, recorder }: WorkloadContext): void {
   for (const { id, blockStore, disk } of cluster.members) {

@@ -5,10 +5,10 @@
  *   I5  no key has reverted to a state older than an acknowledged write
  */
 import { compareVersions, decodeFrame, formatVersion, putKey } from '@mendlog/core';
-import type { Cluster } from '../cluster/cluster.js';
-import { type Disk, recordName } from '../cluster/disk.js';
-import type { History } from '../history/history.js';
-import type { FinalRead } from '../history/history-line.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type Disk, recordName } from '../cluster/disk.ts';
+import type { History } from '../history/history.ts';
+import type { FinalRead } from '../history/history-line.ts';
 
 const decoder = new TextDecoder();
 

@@ -13,11 +13,11 @@ import { idsOf, type Membership } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import type { NodeHandlers } from '@mendlog/node/internal';
-import type { Cluster } from '../cluster/cluster.js';
-import { type Disk, recordName } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { kindOfPartition, losesData } from '../scenario.js';
-import type { RecordLedger } from './record-ledger.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type Disk, recordName } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { kindOfPartition, losesData } from '../scenario.ts';
+import type { RecordLedger } from './record-ledger.ts';
 
 export class MembershipMonitor {
   readonly #cluster: Cluster;

@@ -18,17 +18,17 @@ import {
   type ReplicationObserver,
   unpackOutcomes,
 } from '@mendlog/node/internal';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Disk } from '../cluster/disk.js';
-import type { Machine, NodeObserver } from '../cluster/machine.js';
-import { misrouteSerialCalls } from '../faults/rival-owners.js';
-import { CatalogMonitor } from './catalog-monitor.js';
-import { MembershipMonitor } from './membership-monitor.js';
-import { RecordLedger } from './record-ledger.js';
-import { ReplicaMonitor } from './replica-monitor.js';
-import { RetentionMonitor } from './retention-monitor.js';
-import { RuleMonitor } from './rule-monitor.js';
-import { SerialMonitor } from './serial-monitor.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Disk } from '../cluster/disk.ts';
+import type { Machine, NodeObserver } from '../cluster/machine.ts';
+import { misrouteSerialCalls } from '../faults/rival-owners.ts';
+import { CatalogMonitor } from './catalog-monitor.ts';
+import { MembershipMonitor } from './membership-monitor.ts';
+import { RecordLedger } from './record-ledger.ts';
+import { ReplicaMonitor } from './replica-monitor.ts';
+import { RetentionMonitor } from './retention-monitor.ts';
+import { RuleMonitor } from './rule-monitor.ts';
+import { SerialMonitor } from './serial-monitor.ts';
 
 type WriteHandler = NodeHandlers['batches']['write'];
 

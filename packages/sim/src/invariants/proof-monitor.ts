@@ -2,9 +2,9 @@
  * Checks I26: while a replica lacks an acknowledged record (a gap), no node claims that the replicas were verified
  * equal at a time well after the gap opened.
  */
-import type { Cluster } from '../cluster/cluster.js';
-import { recordName } from '../cluster/disk.js';
-import type { RecordLedger } from './record-ledger.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { recordName } from '../cluster/disk.ts';
+import type { RecordLedger } from './record-ledger.ts';
 
 /**
  * How far a verified time may be after the start of a gap. Replicas are compared through their leader, so one

@@ -3,8 +3,8 @@
  */
 
 import { messageOf } from '@mendlog/core';
-import type { Cluster } from '../cluster/cluster.js';
-import { connectionsFrom, linksBetween } from '../faults/fault.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { connectionsFrom, linksBetween } from '../faults/fault.ts';
 
 const RECOVERY_MS = 5000;
 const BALANCER = 'http://127.0.0.1:7100';

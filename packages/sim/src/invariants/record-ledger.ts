@@ -13,8 +13,8 @@ import {
   type Version,
   versionKey,
 } from '@mendlog/core';
-import type { StoredRecord } from '../cluster/disk.js';
-import type { World } from '../world/world.js';
+import type { StoredRecord } from '../cluster/disk.ts';
+import type { World } from '../world/world.ts';
 
 export interface LedgerRecord extends KeyClaim, StoredRecord {
   readonly frame: Uint8Array;

@@ -22,12 +22,12 @@ import {
   type PackedGroup,
 } from '@mendlog/core';
 import { acknowledgementsNeeded, type Level, responsesNeeded, type WriteOutcome } from '@mendlog/core/quorum';
-import type { Cluster } from '../cluster/cluster.js';
-import { type Disk, recordName, type StoredRecord } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { outcomeOf } from '../history/error-outcome.js';
-import { kindOfPartition } from '../scenario.js';
-import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type Disk, recordName, type StoredRecord } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { outcomeOf } from '../history/error-outcome.ts';
+import { kindOfPartition } from '../scenario.ts';
+import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.ts';
 
 export class ReplicaMonitor {
   readonly #cluster: Cluster;

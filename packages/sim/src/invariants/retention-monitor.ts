@@ -7,10 +7,10 @@
  */
 import { compareVersions } from '@mendlog/core';
 import type { Retention } from '@mendlog/core/extensions';
-import type { Cluster } from '../cluster/cluster.js';
-import { type Disk, recordName } from '../cluster/disk.js';
-import type { CatalogMonitor } from './catalog-monitor.js';
-import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type Disk, recordName } from '../cluster/disk.ts';
+import type { CatalogMonitor } from './catalog-monitor.ts';
+import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.ts';
 
 /** How far correct clocks, and what nodes report of them, may be from true time. */
 export const SKEW_MS_MAX = 1600;

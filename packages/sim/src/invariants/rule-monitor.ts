@@ -7,12 +7,12 @@
 import { decodeFrame } from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
 import { type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
-import type { Cluster } from '../cluster/cluster.js';
-import { recordName } from '../cluster/disk.js';
-import { losesData } from '../scenario.js';
-import type { CatalogMonitor } from './catalog-monitor.js';
-import type { LedgerRecord, RecordLedger } from './record-ledger.js';
-import { SKEW_MS_MAX } from './retention-monitor.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { recordName } from '../cluster/disk.ts';
+import { losesData } from '../scenario.ts';
+import type { CatalogMonitor } from './catalog-monitor.ts';
+import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
+import { SKEW_MS_MAX } from './retention-monitor.ts';
 
 /** The most disk space that a block with one record takes in addition to the record's frame. */
 const BLOCK_BYTES_MAX = 400;

@@ -1,6 +1,6 @@
 /** A call to a serial partition, as its client saw it. The serial monitor compares it with what the disks have stored. */
 import type { Version } from '@mendlog/core';
-import type { Outcome } from '../history/history-line.js';
+import type { Outcome } from '../history/history-line.ts';
 
 export interface SerialWrite {
   /** Null for an append. */

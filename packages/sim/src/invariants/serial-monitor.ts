@@ -13,8 +13,8 @@
  */
 import { decodeFrame, formatVersion } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Cluster } from '../cluster/cluster.js';
-import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
 import {
   describeCall,
   isAnswered,
@@ -22,7 +22,7 @@ import {
   type SerialCall,
   type SerialRequest,
   type SerialWrite,
-} from './serial-call.js';
+} from './serial-call.ts';
 
 interface LogEntry extends Pick<SerialWrite, 'key' | 'value'> {
   readonly record: LedgerRecord;

@@ -6,12 +6,12 @@
  */
 import { textCodec } from '@mendlog/client';
 import { itemsOf, toMendlogError } from '@mendlog/core';
-import type { Machine, NodeObserver } from '../cluster/machine.js';
-import { restored } from '../faults/disk-faults.js';
-import type { Snapshot } from '../faults/fault.js';
-import { atomicWriteOf } from '../workloads/serial-client.js';
-import type { WorkloadContext } from '../workloads/workload.js';
-import { RecordLedger } from './record-ledger.js';
+import type { Machine, NodeObserver } from '../cluster/machine.ts';
+import { restored } from '../faults/disk-faults.ts';
+import type { Snapshot } from '../faults/fault.ts';
+import { atomicWriteOf } from '../workloads/serial-client.ts';
+import type { WorkloadContext } from '../workloads/workload.ts';
+import { RecordLedger } from './record-ledger.ts';
 
 const ATTEMPTS_MAX = 50;
 

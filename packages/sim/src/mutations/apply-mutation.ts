@@ -1,10 +1,10 @@
 /**
- * Plants bugs in the text of a compiled module. A bug takes effect while `globalThis.plantedBug` is its name, so one
+ * Plants bugs in the text of a module without its types. A bug takes effect while `globalThis.plantedBug` is its name, so one
  * thread can search for all bugs without loading and optimizing the code again for each.
  */
 import { type AnyNode, type Node, parse } from 'acorn';
 import { findNodeAfter } from 'acorn-walk';
-import type { Change, Mutation } from './mutation.js';
+import type { Change, Mutation } from './mutation.ts';
 
 /** The anchor comments before one statement. */
 const ANCHORS = /(\/\/ @mutation \S+\s+)+/g;

@@ -1,5 +1,5 @@
 /** Planted bugs that bring an erased record back, or leave its bytes on a drive. */
-import type { Mutation } from './mutation.js';
+import type { Mutation } from './mutation.ts';
 
 export const ERASURE_MUTATIONS: readonly Mutation[] = [
   {

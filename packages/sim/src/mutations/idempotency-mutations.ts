@@ -1,6 +1,6 @@
 /** Planted bugs that give one idempotency key two records or two versions. */
-import type { Mutation } from './mutation.js';
-import { twoCoordinators } from './needs.js';
+import type { Mutation } from './mutation.ts';
+import { twoCoordinators } from './needs.ts';
 
 const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script' | 'needs'>[] = [
   {

@@ -1,8 +1,8 @@
 /** Planted bugs in production code, each of which the simulator must find. */
 
-import { ERASURE_MUTATIONS } from './erasure-mutations.js';
-import { IDEMPOTENCY_MUTATIONS } from './idempotency-mutations.js';
-import type { Mutation } from './mutation.js';
+import { ERASURE_MUTATIONS } from './erasure-mutations.ts';
+import { IDEMPOTENCY_MUTATIONS } from './idempotency-mutations.ts';
+import type { Mutation } from './mutation.ts';
 import {
   all,
   busy,
@@ -18,13 +18,13 @@ import {
   tokens,
   twoCoordinators,
   wrongClocks,
-} from './needs.js';
-import { PROGRESS_MUTATIONS } from './progress-mutations.js';
-import { PROOF_MUTATIONS } from './proof-mutations.js';
-import { REGRESSION_MUTATIONS } from './regression-mutations.js';
-import { SCAN_MUTATIONS } from './scan-mutations.js';
-import { SERIAL_MUTATIONS } from './serial-mutations.js';
-import { STORAGE_MUTATIONS } from './storage-mutations.js';
+} from './needs.ts';
+import { PROGRESS_MUTATIONS } from './progress-mutations.ts';
+import { PROOF_MUTATIONS } from './proof-mutations.ts';
+import { REGRESSION_MUTATIONS } from './regression-mutations.ts';
+import { SCAN_MUTATIONS } from './scan-mutations.ts';
+import { SERIAL_MUTATIONS } from './serial-mutations.ts';
+import { STORAGE_MUTATIONS } from './storage-mutations.ts';
 
 export const MUTATIONS: readonly Mutation[] = [
   {

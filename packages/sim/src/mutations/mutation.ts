@@ -2,7 +2,7 @@
  * A planted bug. It changes the statement or property that follows the comment `// @mutation NAME` in production
  * code, so it follows that code when it is edited or moved.
  */
-import type { Scenario, Simulation } from '../scenario.js';
+import type { Scenario, Simulation } from '../scenario.ts';
 
 /** New JavaScript for a part of the marked code. `$&` stands for what it replaces. */
 export type Change =

@@ -1,7 +1,7 @@
 /** Conditions on scenarios, with which the search for a mutation skips most seeds. */
-import type { LastingFaultKind } from '../degraded/degradation.js';
-import type { FaultKind } from '../faults/fault-kinds.js';
-import type { Scenario } from '../scenario.js';
+import type { LastingFaultKind } from '../degraded/degradation.ts';
+import type { FaultKind } from '../faults/fault-kinds.ts';
+import type { Scenario } from '../scenario.ts';
 
 type Condition = (scenario: Scenario) => boolean;
 

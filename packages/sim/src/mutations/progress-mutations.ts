@@ -1,7 +1,7 @@
 /** Planted bugs that stall a cluster during one lasting fault, or after a fault of the network. */
-import type { Scenario } from '../scenario.js';
-import type { Mutation } from './mutation.js';
-import { lasting } from './needs.js';
+import type { Scenario } from '../scenario.ts';
+import type { Mutation } from './mutation.ts';
+import { lasting } from './needs.ts';
 
 const shortPauses = ({ degradation }: Scenario): boolean => degradation?.pausesBriefly === true;
 

@@ -1,5 +1,5 @@
 /** Planted bugs that make the healing history or the verified times untrue. */
-import type { Mutation } from './mutation.js';
+import type { Mutation } from './mutation.ts';
 
 export const PROOF_MUTATIONS: readonly Mutation[] = [
   {

@@ -1,5 +1,5 @@
 /** Planted bugs that undo the fixes of faults which random runs have found. */
-import type { Mutation } from './mutation.js';
+import type { Mutation } from './mutation.ts';
 
 export const REGRESSION_MUTATIONS: readonly Mutation[] = [
   {

@@ -1,5 +1,5 @@
 /** Planted bugs in whole scans, snapshots and queries of keys. */
-import type { Mutation } from './mutation.js';
+import type { Mutation } from './mutation.ts';
 
 const ONCE = { script: 'scans and queries have each key once beside overwrites', invariants: ['I40'] };
 const WHOLE = { script: 'a snapshot has whole writes', invariants: ['I39'], change: { statement: '' } };

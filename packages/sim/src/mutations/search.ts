@@ -1,7 +1,7 @@
 /** Selects the runs that can show a planted bug. */
-import type { RunOptions } from '../run.js';
-import { scenarioOf } from '../scenario.js';
-import type { Mutation } from './mutation.js';
+import type { RunOptions } from '../run.ts';
+import { scenarioOf } from '../scenario.ts';
+import type { Mutation } from './mutation.ts';
 
 export function optionsOf({ name, invariants, simulation, script }: Mutation): RunOptions {
   return { simulation, script, bug: { name, invariants } };

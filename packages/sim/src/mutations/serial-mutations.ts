@@ -1,6 +1,6 @@
 /** Planted bugs in the owner of a serial partition, and in the client of conditional writes. */
-import type { Mutation } from './mutation.js';
-import { twoCoordinators, wrongClocks } from './needs.js';
+import type { Mutation } from './mutation.ts';
+import { twoCoordinators, wrongClocks } from './needs.ts';
 
 const RESTAMPED = `await (async (old) => {
   const head = await ports.readHead(partition);

@@ -1,6 +1,6 @@
 /** Bugs planted in the block store: in the order of flushes, in replay, compaction and deletion. */
 
-import type { Mutation } from './mutation.js';
+import type { Mutation } from './mutation.ts';
 
 const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script'>[] = [
   {

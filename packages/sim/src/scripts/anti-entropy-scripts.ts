@@ -1,6 +1,6 @@
 /** Scripts in which only anti-entropy can make the replicas equal. */
-import type { Operation } from '../history/history-line.js';
-import type { ScriptedClient } from './scripted-client.js';
+import type { Operation } from '../history/history-line.ts';
+import type { ScriptedClient } from './scripted-client.ts';
 import {
   LOOSE_PARTITION,
   NO_HEALING,
@@ -9,7 +9,7 @@ import {
   ScriptedCluster,
   type Scripts,
   TRIMMED_PARTITION,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 /** So many records that replicas compare them by a sketch, instead of copying or listing them all. */
 const MANY_KEYS = Array.from({ length: 80 }, (_, i) => `key${i}`);

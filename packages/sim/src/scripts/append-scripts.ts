@@ -1,9 +1,9 @@
 /** Scripts of appends that a client retries, or sends to two nodes. */
 
 import { type ErrorCode, MendlogError } from '@mendlog/core';
-import type { Operation } from '../history/history-line.js';
-import { HEALING_CALLS, putAt, writeOnlyOnA } from './replica-steps.js';
-import type { ScriptedClient } from './scripted-client.js';
+import type { Operation } from '../history/history-line.ts';
+import { HEALING_CALLS, putAt, writeOnlyOnA } from './replica-steps.ts';
+import type { ScriptedClient } from './scripted-client.ts';
 import {
   NO_HEALING,
   PARTITION,
@@ -11,7 +11,7 @@ import {
   required,
   ScriptedCluster,
   type Scripts,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 /** Fails unless the acknowledged appends are in call order (I10). With `isOnce`, none may have a second version (I37). */
 async function checkAppends(

@@ -2,7 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { NodeHandlers } from '@mendlog/node/internal';
-import type { World } from '../world/world.js';
+import type { World } from '../world/world.ts';
 import {
   NO_HEALING,
   PARTITION,
@@ -10,7 +10,7 @@ import {
   required,
   ScriptedCluster,
   type Scripts,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 type CatalogRequest = Parameters<NodeHandlers['peer']['mergeCatalog']>[0];
 

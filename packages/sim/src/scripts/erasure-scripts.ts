@@ -1,5 +1,5 @@
 /** Scripts of erases that only some replicas store. */
-import { NO_HEALING, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { NO_HEALING, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 export const ERASURE_SCRIPTS: Scripts = {
   async 'an acknowledged erase survives the loss of its coordinator'(world) {

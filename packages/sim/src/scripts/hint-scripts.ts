@@ -1,6 +1,6 @@
 /** Scripts in which only a hint can bring a record to a replica. */
-import { delay, putAt, reachFastPath } from './replica-steps.js';
-import { NO_HEALING, PARTITION, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { delay, putAt, reachFastPath } from './replica-steps.ts';
+import { NO_HEALING, PARTITION, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 const HINTS_ALONE = { node: { ...NO_HEALING, hints: { backoffMs: 200, backoffMaxMs: 800 } } };
 /** Shorter than any flush. */

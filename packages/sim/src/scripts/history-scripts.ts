@@ -1,6 +1,6 @@
 /** Scripts of the healing history. */
-import { Disk } from '../cluster/disk.js';
-import { ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { Disk } from '../cluster/disk.ts';
+import { ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 export const HISTORY_SCRIPTS: Scripts = {
   async 'an incident ends although the only node that saw it loses its disk'(world) {

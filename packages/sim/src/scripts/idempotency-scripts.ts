@@ -1,8 +1,8 @@
 /** Scripts of appends with an idempotency key whose first attempt has an unknown outcome. */
 import { decodePacked, formatVersion, MendlogError } from '@mendlog/core';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { differenceOf, finalReadOf } from '../invariants/final-state.js';
-import type { World } from '../world/world.js';
+import { differenceOf, finalReadOf } from '../invariants/final-state.ts';
+import type { World } from '../world/world.ts';
 import {
   type HeldCalls,
   NO_HEALING,
@@ -10,8 +10,8 @@ import {
   required,
   ScriptedCluster,
   type Scripts,
-} from './scripted-cluster.js';
-import { refusal, STORES } from './serial-steps.js';
+} from './scripted-cluster.ts';
+import { refusal, STORES } from './serial-steps.ts';
 
 const KEYED = { idempotencyKey: 'key' };
 

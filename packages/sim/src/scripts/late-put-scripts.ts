@@ -1,6 +1,6 @@
 /** Scripts of a put that reaches its coordinator within its deadline, but after its client's next put of the key. */
 import { MendlogError } from '@mendlog/core';
-import { required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 const DELAY_MS = 3000;
 

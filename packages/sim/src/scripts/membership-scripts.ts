@@ -1,7 +1,7 @@
 /** Scripts of calls and crashes that coincide with one step of a membership change. */
 import type { MembershipOptions } from '@mendlog/client';
 import type { Membership } from '@mendlog/core/cluster';
-import type { World } from '../world/world.js';
+import type { World } from '../world/world.ts';
 import {
   NO_HEALING,
   PARTITION,
@@ -10,7 +10,7 @@ import {
   ScriptedCluster,
   type Scripts,
   type Settings,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 export const MEMBERSHIP_SCRIPTS: Scripts = {
   async 'two new replicas do not outvote the only old one'(world) {

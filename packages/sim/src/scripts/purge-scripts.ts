@@ -1,8 +1,8 @@
 /** Scripts in which a deleted key could return, or a live one vanish, when tombstones are purged. */
-import { Disk, type StoredRecord } from '../cluster/disk.js';
-import type { Operation } from '../history/history-line.js';
-import { refuseRecords } from './replica-steps.js';
-import { NO_HEALING, PARTITION, recordOf, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { Disk, type StoredRecord } from '../cluster/disk.ts';
+import type { Operation } from '../history/history-line.ts';
+import { refuseRecords } from './replica-steps.ts';
+import { NO_HEALING, PARTITION, recordOf, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 /** A tombstone is purged after two write timeouts. */
 const EARLY_PURGES = { node: { ...NO_HEALING, writeTimeoutMs: 500, tombstones: { purgeIntervalMs: 150 } } };

@@ -1,6 +1,6 @@
 /** Scripts of gets and listings whose replicas disagree. */
 import { cursorPages, decodeFrame, type KeyScanPage } from '@mendlog/core';
-import { putAt, startUnhealed, writeOnlyOnA } from './replica-steps.js';
+import { putAt, startUnhealed, writeOnlyOnA } from './replica-steps.ts';
 import {
   NO_HEALING,
   PARTITION,
@@ -8,7 +8,7 @@ import {
   required,
   ScriptedCluster,
   type Scripts,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 export const READ_SCRIPTS: Scripts = {
   async 'a replica whose record is corrupt does not count toward a read quorum'(world) {

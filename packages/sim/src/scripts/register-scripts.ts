@@ -1,10 +1,10 @@
 /** Scripts of a serial partition's register: its move in an upgrade, and restores that set it apart from the records. */
 import { BALLOTS_PARTITION, ballotsOf, usedKeysOf } from '@mendlog/core/extensions';
-import { snapshotOf } from '../faults/fault.js';
-import { checkRestore } from '../invariants/serial-restore.js';
-import type { World } from '../world/world.js';
-import { HEALING_CALLS } from './replica-steps.js';
-import { NO_HEALING, required, type ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { snapshotOf } from '../faults/fault.ts';
+import { checkRestore } from '../invariants/serial-restore.ts';
+import type { World } from '../world/world.ts';
+import { HEALING_CALLS } from './replica-steps.ts';
+import { NO_HEALING, required, type ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 import {
   append,
   expectOk,
@@ -20,7 +20,7 @@ import {
   startRivals,
   startSerial,
   TRIMMED_SERIAL,
-} from './serial-steps.js';
+} from './serial-steps.ts';
 
 export const REGISTER_SCRIPTS: Scripts = {
   async 'a register that moves keeps the batch that only one replica has'(world) {

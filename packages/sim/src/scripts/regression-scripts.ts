@@ -1,7 +1,7 @@
 /** Scripts in which a fault meets a call, or a change that was left unfinished. */
 import { LIMITS, MendlogError } from '@mendlog/core';
-import type { ScriptedClient } from './scripted-client.js';
-import { PARTITION, recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import type { ScriptedClient } from './scripted-client.ts';
+import { PARTITION, recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 /** Shorter than the time for which a node yields to an unfinished append with the same idempotency key. */
 const SHORT_TIMEOUT_MS = 80;

@@ -1,8 +1,8 @@
 /** Steps that scripts share, to make replicas differ and to keep them so. */
 import { decodePacked, draftOf, encodeDrafts, formatVersion, MendlogError } from '@mendlog/core';
-import type { Operation } from '../history/history-line.js';
-import type { World } from '../world/world.js';
-import { type CallName, NO_HEALING, PARTITION, required, ScriptedCluster } from './scripted-cluster.js';
+import type { Operation } from '../history/history-line.ts';
+import type { World } from '../world/world.ts';
+import { type CallName, NO_HEALING, PARTITION, required, ScriptedCluster } from './scripted-cluster.ts';
 
 /** The calls with which hint replays and repair jobs begin. */
 export const HEALING_CALLS: readonly CallName[] = ['peer.offer', 'peer.replay', 'peer.sides', 'peer.root'];

@@ -1,6 +1,6 @@
 /** Scripts in which retention, by a partition's own limits or by a rule, must keep a record. */
-import type { World } from '../world/world.js';
-import { recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import type { World } from '../world/world.ts';
+import { recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 /** Its preference list is a, b, c, d, so `a` leads its retention. */
 const KEPT = 'kept-78';

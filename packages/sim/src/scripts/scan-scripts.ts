@@ -2,9 +2,9 @@
 import { textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { toMendlogError } from '@mendlog/core';
-import type { ScannedRecord } from '../checkers/scan-judge.js';
-import { versionOf } from '../workloads/recorder.js';
-import { delay, leaveBehind, putAt, startUnhealed, writeOnlyOnA } from './replica-steps.js';
+import type { ScannedRecord } from '../checkers/scan-judge.ts';
+import { versionOf } from '../workloads/recorder.ts';
+import { delay, leaveBehind, putAt, startUnhealed, writeOnlyOnA } from './replica-steps.ts';
 import {
   PARTITION,
   recordOf,
@@ -12,7 +12,7 @@ import {
   type ScriptedCluster,
   type Scripts,
   TRIMMED_PARTITION,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 /** More than the first page of a scan or listing. */
 const KEYS = Array.from({ length: 1100 }, (_, i) => `k${1000 + i}`);

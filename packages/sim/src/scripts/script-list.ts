@@ -2,28 +2,28 @@
  * Scripts stage, step by step, the situations that random runs seldom reach. The seed still varies their latencies, and
  * every seed must give a clean run.
  */
-import type { World } from '../world/world.js';
-import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.js';
-import { APPEND_SCRIPTS } from './append-scripts.js';
-import { CATALOG_SCRIPTS } from './catalog-scripts.js';
-import { ERASURE_SCRIPTS } from './erasure-scripts.js';
-import { HINT_SCRIPTS } from './hint-scripts.js';
-import { HISTORY_SCRIPTS } from './history-scripts.js';
-import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
-import { LATE_PUT_SCRIPTS } from './late-put-scripts.js';
-import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
-import { PURGE_SCRIPTS } from './purge-scripts.js';
-import { READ_SCRIPTS } from './read-scripts.js';
-import { REGISTER_SCRIPTS } from './register-scripts.js';
-import { REGRESSION_SCRIPTS } from './regression-scripts.js';
-import { RETENTION_SCRIPTS } from './retention-scripts.js';
-import { SCAN_SCRIPTS } from './scan-scripts.js';
-import type { Scripts } from './scripted-cluster.js';
-import { SERIAL_SCRIPTS } from './serial-scripts.js';
-import { STORAGE_SCRIPTS } from './storage-scripts.js';
-import { TAIL_SCRIPTS } from './tail-scripts.js';
-import { TOKEN_SCRIPTS } from './token-scripts.js';
-import { WRITE_SCRIPTS } from './write-scripts.js';
+import type { World } from '../world/world.ts';
+import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.ts';
+import { APPEND_SCRIPTS } from './append-scripts.ts';
+import { CATALOG_SCRIPTS } from './catalog-scripts.ts';
+import { ERASURE_SCRIPTS } from './erasure-scripts.ts';
+import { HINT_SCRIPTS } from './hint-scripts.ts';
+import { HISTORY_SCRIPTS } from './history-scripts.ts';
+import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.ts';
+import { LATE_PUT_SCRIPTS } from './late-put-scripts.ts';
+import { MEMBERSHIP_SCRIPTS } from './membership-scripts.ts';
+import { PURGE_SCRIPTS } from './purge-scripts.ts';
+import { READ_SCRIPTS } from './read-scripts.ts';
+import { REGISTER_SCRIPTS } from './register-scripts.ts';
+import { REGRESSION_SCRIPTS } from './regression-scripts.ts';
+import { RETENTION_SCRIPTS } from './retention-scripts.ts';
+import { SCAN_SCRIPTS } from './scan-scripts.ts';
+import type { Scripts } from './scripted-cluster.ts';
+import { SERIAL_SCRIPTS } from './serial-scripts.ts';
+import { STORAGE_SCRIPTS } from './storage-scripts.ts';
+import { TAIL_SCRIPTS } from './tail-scripts.ts';
+import { TOKEN_SCRIPTS } from './token-scripts.ts';
+import { WRITE_SCRIPTS } from './write-scripts.ts';
 
 export const SCRIPTS: Scripts = {
   ...WRITE_SCRIPTS,

@@ -2,8 +2,8 @@
 
 import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
 import { appendUnkeyed } from '@mendlog/client/internal';
-import type { Operation } from '../history/history-line.js';
-import type { Call, Recorder } from '../workloads/recorder.js';
+import type { Operation } from '../history/history-line.ts';
+import type { Call, Recorder } from '../workloads/recorder.ts';
 
 export class ScriptedClient {
   /** For calls that need no history. */

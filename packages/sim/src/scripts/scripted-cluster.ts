@@ -2,19 +2,19 @@
 import type { Client } from '@mendlog/client';
 import { DIGEST_LAYOUT, LIMITS, MendlogError } from '@mendlog/core';
 import { LOCAL_CALLER, type NodeHandlers, type RunningNode } from '@mendlog/node/internal';
-import { Cluster } from '../cluster/cluster.js';
-import { recordName, type StoredRecord } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { linksBetween } from '../faults/fault.js';
-import type { Operation } from '../history/history-line.js';
-import { checkDisks, checkHistories } from '../invariants/final-checks.js';
-import { differenceOf, finalReadOf } from '../invariants/final-state.js';
-import { Monitors } from '../invariants/monitors.js';
-import { kindOfPartition, type Scenario } from '../scenario.js';
-import { Recorder } from '../workloads/recorder.js';
-import type { WorkloadContext } from '../workloads/workload.js';
-import type { World } from '../world/world.js';
-import { ScriptedClient } from './scripted-client.js';
+import { Cluster } from '../cluster/cluster.ts';
+import { recordName, type StoredRecord } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { linksBetween } from '../faults/fault.ts';
+import type { Operation } from '../history/history-line.ts';
+import { checkDisks, checkHistories } from '../invariants/final-checks.ts';
+import { differenceOf, finalReadOf } from '../invariants/final-state.ts';
+import { Monitors } from '../invariants/monitors.ts';
+import { kindOfPartition, type Scenario } from '../scenario.ts';
+import { Recorder } from '../workloads/recorder.ts';
+import type { WorkloadContext } from '../workloads/workload.ts';
+import type { World } from '../world/world.ts';
+import { ScriptedClient } from './scripted-client.ts';
 
 /** Scripts by name. A name is a sentence that says what must hold. */
 export type Scripts = Readonly<Record<string, (world: World) => Promise<void>>>;

@@ -1,9 +1,9 @@
 /** Scripts of serial partitions: an owner that is replaced between two of its steps, and requests that arrive late. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { ballotsOf } from '@mendlog/core/extensions';
-import type { SerialRequest } from '../invariants/serial-call.js';
-import { HEALING_CALLS, refuseRecords } from './replica-steps.js';
-import { type CallName, required, type ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import type { SerialRequest } from '../invariants/serial-call.ts';
+import { HEALING_CALLS, refuseRecords } from './replica-steps.ts';
+import { type CallName, required, type ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 import {
   append,
   clientOf,
@@ -19,7 +19,7 @@ import {
   startSerial,
   TIMEOUT_MS,
   TRIMMED_SERIAL,
-} from './serial-steps.js';
+} from './serial-steps.ts';
 
 export const SERIAL_SCRIPTS: Scripts = {
   async 'a proposal that arrives after a takeover never reaches the partition'(world) {

@@ -3,10 +3,10 @@ import { serialize } from 'node:v8';
 import { textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { BALLOTS_PARTITION, ballotsOf } from '@mendlog/core/extensions';
-import type { SerialCall, SerialRequest } from '../invariants/serial-call.js';
-import { SerialClient } from '../workloads/serial-client.js';
-import type { World } from '../world/world.js';
-import { HEALING_CALLS } from './replica-steps.js';
+import type { SerialCall, SerialRequest } from '../invariants/serial-call.ts';
+import { SerialClient } from '../workloads/serial-client.ts';
+import type { World } from '../world/world.ts';
+import { HEALING_CALLS } from './replica-steps.ts';
 import {
   type CallName,
   type HeldCalls,
@@ -14,7 +14,7 @@ import {
   required,
   ScriptedCluster,
   type Settings,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 /** The preference list of both is a, b, c. */
 export const SERIAL = 'strict-3@serial';

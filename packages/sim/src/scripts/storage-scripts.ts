@@ -3,11 +3,11 @@
  * most of them repeat that step many times.
  */
 import { encodeFrame, frameVersion, originFromBits, packItems } from '@mendlog/core';
-import { type DriveOperation, withFlippedBit } from '../storage/sim-drive.js';
-import { heal } from '../storage/store-damage.js';
-import { StoreRig } from '../storage/store-rig.js';
-import type { World } from '../world/world.js';
-import { required, type Scripts } from './scripted-cluster.js';
+import { type DriveOperation, withFlippedBit } from '../storage/sim-drive.ts';
+import { heal } from '../storage/store-damage.ts';
+import { StoreRig } from '../storage/store-rig.ts';
+import type { World } from '../world/world.ts';
+import { required, type Scripts } from './scripted-cluster.ts';
 
 export const STORAGE_SCRIPTS: Scripts = {
   async 'a torn commit is not replayed, and a replayed one survives a power cut'(world) {

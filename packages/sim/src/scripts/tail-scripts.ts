@@ -1,9 +1,9 @@
 /** Scripts in which the replica that serves a tail fails it. */
 import { type TailCursor, textCodec } from '@mendlog/client';
-import { Disk, recordName } from '../cluster/disk.js';
-import { isolate } from '../faults/fault.js';
-import type { Operation } from '../history/history-line.js';
-import { refuseRecords } from './replica-steps.js';
+import { Disk, recordName } from '../cluster/disk.ts';
+import { isolate } from '../faults/fault.ts';
+import type { Operation } from '../history/history-line.ts';
+import { refuseRecords } from './replica-steps.ts';
 import {
   NO_HEALING,
   PARTITION,
@@ -11,7 +11,7 @@ import {
   required,
   ScriptedCluster,
   type Scripts,
-} from './scripted-cluster.js';
+} from './scripted-cluster.ts';
 
 /** The time within which a tail advances while one node is down (I16). */
 const DELIVERY_MS = 20_000;

@@ -1,6 +1,6 @@
 /** Scripts in which node c misses the revocation of a token. */
 import { toMendlogError } from '@mendlog/core';
-import { required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 const LEASE_MS = 1000;
 const CONNECT_MS = 2000;

@@ -1,7 +1,7 @@
 /** Scripts of how writes get their versions: counter rounds, the fast path and restarts. */
 import { MendlogError } from '@mendlog/core';
-import { delay, leaveBehind, putAt, reachFastPath, startUnhealed } from './replica-steps.js';
-import { recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import { delay, leaveBehind, putAt, reachFastPath, startUnhealed } from './replica-steps.ts';
+import { recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
 export const WRITE_SCRIPTS: Scripts = {
   async 'a coordinator that has missed writes assigns a higher version'(world) {

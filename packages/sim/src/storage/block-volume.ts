@@ -12,12 +12,12 @@ import {
   type EngineSettings,
   ShrinkingDatabase,
 } from '@mendlog/storage/engine';
-import type { SimProcess } from '../world/process.js';
-import type { Random } from '../world/random.js';
-import type { World } from '../world/world.js';
-import { SimDatabase } from './sim-database.js';
-import { type DriveCondition, driveAccess } from './sim-drive.js';
-import { SimFiles } from './sim-files.js';
+import type { SimProcess } from '../world/process.ts';
+import type { Random } from '../world/random.ts';
+import type { World } from '../world/world.ts';
+import { SimDatabase } from './sim-database.ts';
+import { type DriveCondition, driveAccess } from './sim-drive.ts';
+import { SimFiles } from './sim-files.ts';
 
 interface OpenOptions extends Pick<BlockStoreOptions, 'onLoss' | 'hasPeers'> {
   readonly process: SimProcess;

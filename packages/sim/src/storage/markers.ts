@@ -1,6 +1,6 @@
 /** Markers are unique texts in values, by which a check finds what a wipe has left on a drive. */
 import { findBlocks } from '@mendlog/storage/engine';
-import type { BlockVolume } from './block-volume.js';
+import type { BlockVolume } from './block-volume.ts';
 
 export const markerOf = (number: number): string => `MARK${number}END`;
 

@@ -5,11 +5,11 @@
  *     --> a damaged journal, or reclaiming space on a full disk
  */
 
-import type { World } from '../world/world.js';
-import { textOf } from './compare-stores.js';
-import { STORE_PARTITIONS } from './store-calls.js';
-import { damageBlock, damagedFile, damageRow, findingsOf, heal } from './store-damage.js';
-import { StoreRig } from './store-rig.js';
+import type { World } from '../world/world.ts';
+import { textOf } from './compare-stores.ts';
+import { STORE_PARTITIONS } from './store-calls.ts';
+import { damageBlock, damagedFile, damageRow, findingsOf, heal } from './store-damage.ts';
+import { StoreRig } from './store-rig.ts';
 
 /** The bytes that an uncompressed block with a single record takes in addition to the record's frame. */
 const RECORD_OVERHEAD_BYTES = 32;

@@ -14,12 +14,12 @@ import {
   packItems,
   WIPE_STEPS,
 } from '@mendlog/core';
-import { besideItsEraser } from '../invariants/erasers.js';
-import type { World } from '../world/world.js';
-import { markerOf, markersIn, residueOn } from './markers.js';
-import { STORE_PARTITIONS } from './store-calls.js';
-import { damageRow, heal } from './store-damage.js';
-import { StoreRig } from './store-rig.js';
+import { besideItsEraser } from '../invariants/erasers.ts';
+import type { World } from '../world/world.ts';
+import { markerOf, markersIn, residueOn } from './markers.ts';
+import { STORE_PARTITIONS } from './store-calls.ts';
+import { damageRow, heal } from './store-damage.ts';
+import { StoreRig } from './store-rig.ts';
 
 const ALL = { recordsMax: 2 ** 20, bytesMax: 2 ** 30 };
 /**

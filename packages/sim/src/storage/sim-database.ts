@@ -5,10 +5,10 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { DatabaseFile, RowChange, StoredRow } from '@mendlog/storage/engine';
-import type { Random } from '../world/random.js';
-import type { World } from '../world/world.js';
-import { type DriveAccess, driveFailure, withFlippedBit } from './sim-drive.js';
-import type { SimFiles } from './sim-files.js';
+import type { Random } from '../world/random.ts';
+import type { World } from '../world/world.ts';
+import { type DriveAccess, driveFailure, withFlippedBit } from './sim-drive.ts';
+import type { SimFiles } from './sim-files.ts';
 
 const PAGE_BYTES = 128;
 

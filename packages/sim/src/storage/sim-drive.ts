@@ -1,9 +1,9 @@
 /** The delays and failures of a simulated drive, which its files and its database share. */
 
 import { MendlogError } from '@mendlog/core';
-import type { SimProcess } from '../world/process.js';
-import type { Random } from '../world/random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../world/process.ts';
+import type { Random } from '../world/random.ts';
+import type { World } from '../world/world.ts';
 
 export type DriveOperation = 'file' | 'commit' | 'commit in doubt' | 'synchronous commit';
 

@@ -2,9 +2,9 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { Files } from '@mendlog/storage/engine';
-import type { Random } from '../world/random.js';
-import type { World } from '../world/world.js';
-import { type DriveAccess, type DriveCondition, driveFailure } from './sim-drive.js';
+import type { Random } from '../world/random.ts';
+import type { World } from '../world/world.ts';
+import { type DriveAccess, type DriveCondition, driveFailure } from './sim-drive.ts';
 
 /** A file's cached (`visible`) and flushed (`durable`) contents. It is immutable, so that snapshots can share it. */
 interface SimFile {

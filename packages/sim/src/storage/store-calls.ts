@@ -14,7 +14,7 @@ import {
   type RecordSource,
 } from '@mendlog/core';
 import type { BlockStore } from '@mendlog/storage/engine';
-import type { Random } from '../world/random.js';
+import type { Random } from '../world/random.ts';
 
 export const STORE_PARTITIONS = ['a', 'b', 'c'] as const;
 const ORIGINS = ['0000000000001', '0000000000002'] as const;

@@ -2,10 +2,10 @@
 
 import { type IntegrityFinding, packItems } from '@mendlog/core';
 import type { BlockStore } from '@mendlog/storage/engine';
-import type { Random } from '../world/random.js';
-import { textOf } from './compare-stores.js';
-import { withFlippedBit } from './sim-drive.js';
-import type { StoreRig } from './store-rig.js';
+import type { Random } from '../world/random.ts';
+import { textOf } from './compare-stores.ts';
+import { withFlippedBit } from './sim-drive.ts';
+import type { StoreRig } from './store-rig.ts';
 
 const ROW_TABLES = ['metadata', 'metadata copy', 'blocks', 'blocks copy', 'segments', 'spans', 'puts'];
 /** The length of the copy of the row key at the start of a small block's row. Damage there must heal without a peer. */

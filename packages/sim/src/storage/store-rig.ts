@@ -13,14 +13,14 @@ import {
   type TailRecord,
 } from '@mendlog/core';
 import type { BlockStore, ShrinkingDatabase } from '@mendlog/storage/engine';
-import { Disk } from '../cluster/disk.js';
-import { SimProcess } from '../world/process.js';
-import type { World } from '../world/world.js';
-import { BlockVolume } from './block-volume.js';
-import { differenceOfStores, textOf } from './compare-stores.js';
-import { groupsOf, mirrorCommand } from './mirror-command.js';
-import type { DriveCondition } from './sim-drive.js';
-import { StoreCalls } from './store-calls.js';
+import { Disk } from '../cluster/disk.ts';
+import { SimProcess } from '../world/process.ts';
+import type { World } from '../world/world.ts';
+import { BlockVolume } from './block-volume.ts';
+import { differenceOfStores, textOf } from './compare-stores.ts';
+import { groupsOf, mirrorCommand } from './mirror-command.ts';
+import type { DriveCondition } from './sim-drive.ts';
+import { StoreCalls } from './store-calls.ts';
 
 const NOTHING_WRITTEN: readonly unknown[] = ['DISK_FULL', 'DISK_FAILED', 'CLOSED', 'OVERLOADED'];
 

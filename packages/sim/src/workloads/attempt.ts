@@ -1,5 +1,5 @@
 import { toMendlogError } from '@mendlog/core';
-import type { World } from '../world/world.js';
+import type { World } from '../world/world.ts';
 
 /**
  * Awaits a call and counts its success. Resolves to undefined if it fails. INTERNAL and BAD_REQUEST are reported as

@@ -8,10 +8,10 @@
 import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { formatVersion, toMendlogError } from '@mendlog/core';
-import { compareClaims } from '../invariants/record-ledger.js';
-import { losesData } from '../scenario.js';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { compareClaims } from '../invariants/record-ledger.ts';
+import { losesData } from '../scenario.ts';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const PARTITION = 'held-1';
 const NAME = 'archive';

@@ -6,9 +6,9 @@
 
 import type { Client } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const RESUME_MS = 500;
 

@@ -9,11 +9,11 @@
 import { type Client, textCodec } from '@mendlog/client';
 import { appendUnkeyed, poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts } from '@mendlog/core';
-import { besideItsEraser } from '../invariants/erasers.js';
-import { markerOf, residueOn } from '../storage/markers.js';
-import type { Random } from '../world/random.js';
-import { attempt } from './attempt.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { besideItsEraser } from '../invariants/erasers.ts';
+import { markerOf, residueOn } from '../storage/markers.ts';
+import type { Random } from '../world/random.ts';
+import { attempt } from './attempt.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const QUORUM = { consistency: 'QUORUM' } as const;
 

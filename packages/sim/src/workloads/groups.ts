@@ -13,8 +13,8 @@ import { poolOf } from '@mendlog/client/internal';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const WORKERS = [1, 2, 3];
 const CONCURRENCY = 2;

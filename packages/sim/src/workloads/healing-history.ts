@@ -7,11 +7,11 @@
 
 import type { Client } from '@mendlog/client';
 import { HISTORY_ENTRIES_MAX, type HistoryEntry, totalOf } from '@mendlog/core/repair';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Machine } from '../cluster/machine.js';
-import type { Random } from '../world/random.js';
-import { attempt } from './attempt.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Machine } from '../cluster/machine.ts';
+import type { Random } from '../world/random.ts';
+import { attempt } from './attempt.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const SOURCES = [
   ['hints-replayed', 'write'],

@@ -6,11 +6,11 @@
  */
 import { type Client, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
-import { isExpected } from '../history/error-outcome.js';
-import { differenceOf, finalReadOf } from '../invariants/final-state.js';
-import type { Random } from '../world/random.js';
-import { versionOf } from './recorder.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { isExpected } from '../history/error-outcome.ts';
+import { differenceOf, finalReadOf } from '../invariants/final-state.ts';
+import type { Random } from '../world/random.ts';
+import { versionOf } from './recorder.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const KEYED_PARTITION = 'keyed-1';
 /** The interval at which all clients move on to a new idempotency key. */

@@ -3,10 +3,10 @@
 import type { Client, MembershipOptions } from '@mendlog/client';
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
 import type { MembershipRequest } from '@mendlog/node';
-import type { Machine } from '../cluster/machine.js';
-import type { MemberChanges } from '../scenario.js';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Machine } from '../cluster/machine.ts';
+import type { MemberChanges } from '../scenario.ts';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 /**
  * The errors that a membership command may return, since the operator's view is often outdated and faults interrupt it.

@@ -7,11 +7,11 @@ import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { appendUnkeyed } from '@mendlog/client/internal';
 import { decodeFrame, formatVersion } from '@mendlog/core';
 import type { PartitionSettings } from '@mendlog/core/cluster';
-import { recordName } from '../cluster/disk.js';
-import type { LedgerRecord } from '../invariants/record-ledger.js';
-import { losesData } from '../scenario.js';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { recordName } from '../cluster/disk.ts';
+import type { LedgerRecord } from '../invariants/record-ledger.ts';
+import { losesData } from '../scenario.ts';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 /** The size of each client's range of `maxRecords` values, which keeps the settings of different clients distinct. */
 const VALUES_PER_CLIENT = 100_000;

@@ -4,11 +4,11 @@
  */
 
 import type { Client } from '@mendlog/client';
-import type { Cluster } from '../cluster/cluster.js';
-import { ProofMonitor } from '../invariants/proof-monitor.js';
-import type { Random } from '../world/random.js';
-import { attempt } from './attempt.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import { ProofMonitor } from '../invariants/proof-monitor.ts';
+import type { Random } from '../world/random.ts';
+import { attempt } from './attempt.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const CHECK_MS = 200;
 

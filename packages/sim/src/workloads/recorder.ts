@@ -1,11 +1,11 @@
 /** Records what clients call and what they get back, in one history for each kind of partition. */
 import { formatVersion, parseRecordId, toMendlogError, type Version } from '@mendlog/core';
-import { ScanJudge } from '../checkers/scan-judge.js';
-import { type CalledKind, isExpected, outcomeOf } from '../history/error-outcome.js';
-import { HistoryCollector } from '../history/history.js';
-import type { Operation, Outcome } from '../history/history-line.js';
-import { kindOfPartition, type PartitionKind } from '../scenario.js';
-import type { World } from '../world/world.js';
+import { ScanJudge } from '../checkers/scan-judge.ts';
+import { type CalledKind, isExpected, outcomeOf } from '../history/error-outcome.ts';
+import { HistoryCollector } from '../history/history.ts';
+import type { Operation, Outcome } from '../history/history-line.ts';
+import { kindOfPartition, type PartitionKind } from '../scenario.ts';
+import type { World } from '../world/world.ts';
 
 export interface Call extends Pick<Operation, 'client' | 'op' | 'partition' | 'key' | 'value'> {
   /** Whether the client may retry the write until it is acknowledged. */

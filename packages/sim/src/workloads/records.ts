@@ -3,13 +3,13 @@
 import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
 import { appendUnkeyed } from '@mendlog/client/internal';
 import { formatVersion, MendlogError } from '@mendlog/core';
-import type { ScannedRecord } from '../checkers/scan-judge.js';
-import type { Operation } from '../history/history-line.js';
-import { kindOfPartition, losesData } from '../scenario.js';
-import type { Random } from '../world/random.js';
-import { type Call, versionOf } from './recorder.js';
-import { LOG_PARTITION } from './rules.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { ScannedRecord } from '../checkers/scan-judge.ts';
+import type { Operation } from '../history/history-line.ts';
+import { kindOfPartition, losesData } from '../scenario.ts';
+import type { Random } from '../world/random.ts';
+import { type Call, versionOf } from './recorder.ts';
+import { LOG_PARTITION } from './rules.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 export class RecordsWorkload implements Workload {
   readonly #number: number;

@@ -1,7 +1,7 @@
 /** An operator who changes the retention of partitions now and then, and a client whose key expires. */
 import { toMendlogError } from '@mendlog/core';
-import { SKEW_MS_MAX } from '../invariants/retention-monitor.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { SKEW_MS_MAX } from '../invariants/retention-monitor.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 /** The choices for `maxAgeMs`. Some records reach the first age during a run, and none reaches the second. */
 const AGES_MS = [3000, 3_600_000] as const;

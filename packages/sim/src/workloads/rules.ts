@@ -1,5 +1,5 @@
 /** An operator who sets and removes retention rules, and exempts partitions from them. */
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 /** A partition that gets no puts, so that no live key keeps a rule from trimming it. */
 export const LOG_PARTITION = 'kept-1';

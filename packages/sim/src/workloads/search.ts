@@ -6,11 +6,11 @@
 
 import { type Client, type SearchHit, textCodec } from '@mendlog/client';
 import { compareVersions, decodeFrame, formatVersion, framePutKey } from '@mendlog/core';
-import { compareClaims, type LedgerRecord } from '../invariants/record-ledger.js';
-import { kindOfPartition } from '../scenario.js';
-import type { Random } from '../world/random.js';
-import { versionOf } from './recorder.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { compareClaims, type LedgerRecord } from '../invariants/record-ledger.ts';
+import { kindOfPartition } from '../scenario.ts';
+import type { Random } from '../world/random.ts';
+import { versionOf } from './recorder.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 /** The test queries, each with an equivalent predicate that does not depend on the production matcher. */
 const QUERIES: readonly (readonly [query: string, matches: (value: string) => boolean])[] = [

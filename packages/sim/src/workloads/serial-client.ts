@@ -4,13 +4,13 @@
  */
 import type { AtomicWrite, Partition, WriteOptions, WriteResult } from '@mendlog/client';
 import { type ErrorDetails, formatVersion, toMendlogError } from '@mendlog/core';
-import { isExpected, outcomeOf } from '../history/error-outcome.js';
-import type { Operation } from '../history/history-line.js';
-import type { SerialCall, SerialEnding, SerialRequest, SerialWrite } from '../invariants/serial-call.js';
-import type { SerialMonitor } from '../invariants/serial-monitor.js';
-import { kindOfPartition } from '../scenario.js';
-import { versionOf } from './recorder.js';
-import type { WorkloadContext } from './workload.js';
+import { isExpected, outcomeOf } from '../history/error-outcome.ts';
+import type { Operation } from '../history/history-line.ts';
+import type { SerialCall, SerialEnding, SerialRequest, SerialWrite } from '../invariants/serial-call.ts';
+import type { SerialMonitor } from '../invariants/serial-monitor.ts';
+import { kindOfPartition } from '../scenario.ts';
+import { versionOf } from './recorder.ts';
+import type { WorkloadContext } from './workload.ts';
 
 type How = Pick<WriteOptions, 'consistency' | 'signal'>;
 type Ending = SerialEnding & { readonly conflict?: ErrorDetails };

@@ -5,8 +5,8 @@
 import { textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { encodeFrame, encodeItems, formatVersion } from '@mendlog/core';
-import { attempt } from './attempt.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { attempt } from './attempt.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 const PARTITION = 'imported@serial';
 const ORIGIN = '0000000000001';

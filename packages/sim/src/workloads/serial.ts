@@ -1,13 +1,13 @@
 /** Clients that race conditional and plain writes in serial partitions, and an operator who removes records beside them. */
 import { type Client, textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import type { SerialRequest, SerialWrite } from '../invariants/serial-call.js';
-import { kindOfPartition } from '../scenario.js';
-import type { Random } from '../world/random.js';
-import { erasureWorkloads } from './erasure.js';
-import { SerialClient } from './serial-client.js';
-import { serialImportWorkloads } from './serial-imports.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { SerialRequest, SerialWrite } from '../invariants/serial-call.ts';
+import { kindOfPartition } from '../scenario.ts';
+import type { Random } from '../world/random.ts';
+import { erasureWorkloads } from './erasure.ts';
+import { SerialClient } from './serial-client.ts';
+import { serialImportWorkloads } from './serial-imports.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 interface SharedState {
   /** The requests with an idempotency key that may have been stored, by partition. Any client repeats them. */

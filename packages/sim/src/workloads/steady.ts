@@ -5,12 +5,12 @@
 
 import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
-import type { TimedCall } from '../checkers/progress.js';
-import type { ScannedRecord } from '../checkers/scan-judge.js';
-import { connectionsFrom } from '../faults/fault.js';
-import type { Random } from '../world/random.js';
-import { versionOf } from './recorder.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { TimedCall } from '../checkers/progress.ts';
+import type { ScannedRecord } from '../checkers/scan-judge.ts';
+import { connectionsFrom } from '../faults/fault.ts';
+import type { Random } from '../world/random.ts';
+import { versionOf } from './recorder.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 interface SteadyOptions {
   /** The share of the calls that each partition gets. */

@@ -6,8 +6,8 @@
 
 import { type Client, type TailCursor, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 /** How fast two clocks of a run drift apart. */
 const DRIFT_RATE_MAX = 1 / 400;

@@ -9,12 +9,12 @@
 import type { Client } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Disk } from '../cluster/disk.js';
-import type { Machine } from '../cluster/machine.js';
-import { isolate } from '../faults/fault.js';
-import type { SimProcess } from '../world/process.js';
-import type { Random } from '../world/random.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import type { Disk } from '../cluster/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { isolate } from '../faults/fault.ts';
+import type { SimProcess } from '../world/process.ts';
+import type { Random } from '../world/random.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 interface Holder {
   readonly id: string;

@@ -5,8 +5,8 @@
 import { type Client, type ConsumedRecord, textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { formatVersion, toMendlogError } from '@mendlog/core';
-import { kindOfPartition } from '../scenario.js';
-import type { Workload, WorkloadContext } from './workload.js';
+import { kindOfPartition } from '../scenario.ts';
+import type { Workload, WorkloadContext } from './workload.ts';
 
 export function wholeWritesWorkload(
   partition: string,

@@ -1,6 +1,6 @@
-import type { Cluster } from '../cluster/cluster.js';
-import type { Monitors } from '../invariants/monitors.js';
-import type { Recorder } from './recorder.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Monitors } from '../invariants/monitors.ts';
+import type { Recorder } from './recorder.ts';
 
 export interface WorkloadContext {
   readonly cluster: Cluster;

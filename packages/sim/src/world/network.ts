@@ -5,11 +5,11 @@ import { MendlogError } from '@mendlog/core';
 import { decodeFrame } from '@mendlog/transport/link-frames';
 import { decodeRequest, decodeResponse } from '@mendlog/transport/messages';
 import type { Dial, DialEvents, NetworkPorts, SocketTarget } from '@mendlog/transport/socket';
-import type { SimProcess } from './process.js';
-import type { Random } from './random.js';
-import { SimSocket } from './socket.js';
-import { type LinkShape, Wire } from './wire.js';
-import type { World } from './world.js';
+import type { SimProcess } from './process.ts';
+import type { Random } from './random.ts';
+import { SimSocket } from './socket.ts';
+import { type LinkShape, Wire } from './wire.ts';
+import type { World } from './world.ts';
 
 export interface Listener {
   readonly process: SimProcess;

@@ -4,9 +4,9 @@
  */
 
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import type { Random } from './random.js';
-import type { ScheduledEvent } from './scheduler.js';
-import type { World } from './world.js';
+import type { Random } from './random.ts';
+import type { ScheduledEvent } from './scheduler.ts';
+import type { World } from './world.ts';
 
 /** A machine's wall clock, relative to true time. */
 export interface ClockError {

@@ -1,9 +1,9 @@
 /** One end of a simulated TCP connection. Messages arrive in order: late, or not at all, but never twice. */
 import type { MessageSocket, SocketEvents } from '@mendlog/transport/socket';
-import type { SimProcess } from './process.js';
-import type { Random } from './random.js';
-import type { Wire } from './wire.js';
-import type { World } from './world.js';
+import type { SimProcess } from './process.ts';
+import type { Random } from './random.ts';
+import type { Wire } from './wire.ts';
+import type { World } from './world.ts';
 
 /** One direction of a connection. */
 export interface Route {

@@ -1,5 +1,5 @@
 /** The log of a run. It is off by default: a failing seed is run again with the trace on. */
-import type { Scheduler } from './scheduler.js';
+import type { Scheduler } from './scheduler.ts';
 
 export interface TraceLine {
   readonly atMs: number;

@@ -2,7 +2,7 @@
  * The bandwidth and delay of one direction between two hosts. Connections with data to send share the rate equally, as
  * in TCP.
  */
-import type { ScheduledEvent, Scheduler } from './scheduler.js';
+import type { ScheduledEvent, Scheduler } from './scheduler.ts';
 
 export interface LinkShape {
   readonly bytesPerSecond?: number;

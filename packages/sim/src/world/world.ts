@@ -1,7 +1,7 @@
 /** What all parts of a run share: virtual time, the seed's randomness, the trace, and the results. */
-import { Random } from './random.js';
-import { Scheduler } from './scheduler.js';
-import { Trace } from './trace.js';
+import { Random } from './random.ts';
+import { Scheduler } from './scheduler.ts';
+import { Trace } from './trace.ts';
 
 export interface Violation {
   readonly invariant: string;

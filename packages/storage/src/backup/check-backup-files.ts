@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isForeignFile, MendlogError } from '@mendlog/core';
-import { type BackedUpFile, type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.js';
+import { type BackedUpFile, type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.ts';
 
 /** Read size. Other tasks can run between reads. */
 const CHUNK_BYTES = 1024 * 1024;

@@ -1,6 +1,6 @@
 /** The files of a backup of one node. */
 
-export { checkFiles, type FileWork } from './check-backup-files.js';
-export type { BackupOptions, BackupProgress } from './create-backup.js';
-export type { BackedUpFile, BackedUpPartition, BackupManifest } from './manifest.js';
-export { TargetDirectory } from './target-directory.js';
+export { checkFiles, type FileWork } from './check-backup-files.ts';
+export type { BackupOptions, BackupProgress } from './create-backup.ts';
+export type { BackedUpFile, BackedUpPartition, BackupManifest } from './manifest.ts';
+export { TargetDirectory } from './target-directory.ts';

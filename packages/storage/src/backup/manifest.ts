@@ -10,8 +10,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { writeDurably } from '../data-dir/durable-file.js';
-import { OLDEST_FORMAT, peekMeta, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { writeDurably } from '../data-dir/durable-file.ts';
+import { OLDEST_FORMAT, peekMeta, STORE_FORMAT } from '../data-dir/meta-file.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isForeignFile, MendlogError } from '@mendlog/core';
-import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
+import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.ts';
 
 /** Everything that a backup or restore creates in the directory. */
 const CREATED = [

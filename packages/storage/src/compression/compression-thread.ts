@@ -5,9 +5,9 @@
 import { availableParallelism } from 'node:os';
 import { messageOf } from '@mendlog/core';
 import { HelperThread } from '@mendlog/transport/threads';
-import type { EncodedBlock } from '../engine/encoding/block-encoding.js';
-import { compressBlocks } from '../engine/encoding/compress-blocks.js';
-import type { Frames } from '../engine/encoding/frames.js';
+import type { EncodedBlock } from '../engine/encoding/block-encoding.ts';
+import { compressBlocks } from '../engine/encoding/compress-blocks.ts';
+import type { Frames } from '../engine/encoding/frames.ts';
 
 /**
  * The job size from which a worker thread is started. A smaller job takes a few milliseconds, which is not worth a
@@ -83,10 +83,5 @@ export class CompressionThread {
   }
 }
 
-/**
- * The process's shared instance. Its path points into `dist` even when this runs from `src`, because a worker thread
- * could not load TypeScript.
- */
-export const compressionThread = new CompressionThread(
-  new URL('../../dist/compression/thread-main.js', import.meta.url),
-);
+/** The process's shared instance. */
+export const compressionThread = new CompressionThread(new URL('./thread-main.ts', import.meta.url));

@@ -9,8 +9,8 @@ import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { PRIVATE_FILE } from './private-files.js';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { PRIVATE_FILE } from './private-files.ts';
 
 const FILE = 'clock.json';
 const ClockFile = z.strictObject({ sureMs: z.number() });

@@ -12,8 +12,8 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { tryLockFile } from './file-lock.js';
-import { WORKER_REMEDY } from './worker-conflict-advice.js';
+import { tryLockFile } from './file-lock.ts';
+import { WORKER_REMEDY } from './worker-conflict-advice.ts';
 
 const LOCK_FILE = 'LOCK';
 /** The most attempts to remove a dead owner's lock file. If the file keeps coming back, something is wrong. */

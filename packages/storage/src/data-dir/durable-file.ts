@@ -17,8 +17,8 @@ import {
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
-import { fileThreads } from '../system/file-threads.js';
-import { PRIVATE_FILE } from './private-files.js';
+import { fileThreads } from '../system/file-threads.ts';
+import { PRIVATE_FILE } from './private-files.ts';
 
 type OpenFile = (path: string, flags: string) => Promise<Pick<FileHandle, 'sync' | 'close'>>;
 

@@ -8,10 +8,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LossEntry, type LossStorage, lossEntry, withLossEntry } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { LossEntryShape } from '../formats/loss-schemas.js';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { writeDurably, writeInBackground } from './durable-file.js';
-import { damagedPlaces, foundersOf, isWholeStore } from './set-aside.js';
+import { LossEntryShape } from '../formats/loss-schemas.ts';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { writeDurably, writeInBackground } from './durable-file.ts';
+import { damagedPlaces, foundersOf, isWholeStore } from './set-aside.ts';
 
 export const LOSS_FILE = 'losses.json';
 

@@ -7,8 +7,8 @@
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
-import { whyNotAllowed } from './dir-owner.js';
-import { closeToOthers } from './private-files.js';
+import { whyNotAllowed } from './dir-owner.ts';
+import { closeToOthers } from './private-files.ts';
 
 const REASONS: Readonly<Record<string, string>> = {
   EEXIST: 'a file with that name exists',

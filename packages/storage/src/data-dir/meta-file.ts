@@ -8,10 +8,10 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { ClusterIdentityShape } from '../formats/cluster-identity-schema.js';
-import { secretCheckText } from '../formats/secret-check.js';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { writeDurably, writeInBackground } from './durable-file.js';
+import { ClusterIdentityShape } from '../formats/cluster-identity-schema.ts';
+import { secretCheckText } from '../formats/secret-check.ts';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { writeDurably, writeInBackground } from './durable-file.ts';
 
 export const STORE_FORMAT = 15;
 /** The first format of the block store. This and the later ones open as they are. */

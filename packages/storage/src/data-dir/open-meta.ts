@@ -1,8 +1,8 @@
 /** The meta.json of an open store. */
 
 import { randomUUID } from 'node:crypto';
-import { chownToDirOwner } from './dir-owner.js';
-import { type StoreMeta, writeMeta, writeMetaInBackground } from './meta-file.js';
+import { chownToDirOwner } from './dir-owner.ts';
+import { type StoreMeta, writeMeta, writeMetaInBackground } from './meta-file.ts';
 
 export class OpenMeta {
   readonly #dataDir: string;

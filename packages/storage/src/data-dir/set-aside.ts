@@ -9,9 +9,9 @@
 import { copyFileSync, existsSync, linkSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { flushFile, flushNames, renamePatiently } from './durable-file.js';
-import { peekMeta } from './meta-file.js';
-import { makePrivateFolder } from './private-files.js';
+import { flushFile, flushNames, renamePatiently } from './durable-file.ts';
+import { peekMeta } from './meta-file.ts';
+import { makePrivateFolder } from './private-files.ts';
 
 /**
  * The most stores that may be set aside. Repeated damage points to a deeper fault, so the node then refuses to start.

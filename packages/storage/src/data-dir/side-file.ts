@@ -8,9 +8,9 @@ import { dirname, join } from 'node:path';
 import { codeOf, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { z } from 'zod';
-import { threadPool } from '../system/thread-pool.js';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { PRIVATE_FILE } from './private-files.js';
+import { threadPool } from '../system/thread-pool.ts';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { PRIVATE_FILE } from './private-files.ts';
 
 const BYTES_MAX = 64 * 1024 * 1024;
 /** A save that takes longer is reported, and no longer delays a shutdown. */

@@ -7,10 +7,10 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { HeldPartitionsShape } from '../formats/loss-schemas.js';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { flushFolder } from './durable-file.js';
-import { PRIVATE_FILE } from './private-files.js';
+import { HeldPartitionsShape } from '../formats/loss-schemas.ts';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { flushFolder } from './durable-file.ts';
+import { PRIVATE_FILE } from './private-files.ts';
 
 const FILE = 'stopped.json';
 

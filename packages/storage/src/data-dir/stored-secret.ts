@@ -4,11 +4,11 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DecodedSecret, type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { unsealSecret } from '../formats/sealed-secret.js';
-import { secretCheckText } from '../formats/secret-check.js';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { writeDurably } from './durable-file.js';
-import { peekMeta, type StoreMeta } from './meta-file.js';
+import { unsealSecret } from '../formats/sealed-secret.ts';
+import { secretCheckText } from '../formats/secret-check.ts';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { writeDurably } from './durable-file.ts';
+import { peekMeta, type StoreMeta } from './meta-file.ts';
 
 /** The file that keeps a second copy of two fields of meta.json, since the records cannot be verified without them. */
 const COPY_FILE = 'secret.json';

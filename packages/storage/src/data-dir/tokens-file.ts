@@ -3,10 +3,10 @@ import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import { TokenEntryShape } from '../formats/token-schemas.js';
-import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { writeDurably } from './durable-file.js';
-import { makePrivateFolder } from './private-files.js';
+import { TokenEntryShape } from '../formats/token-schemas.ts';
+import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { writeDurably } from './durable-file.ts';
+import { makePrivateFolder } from './private-files.ts';
 
 const TOKENS_FILE = 'tokens.json';
 const TokenFile = z.object({ tokens: TokenEntryShape.array(), isPartial: z.boolean().default(false) });

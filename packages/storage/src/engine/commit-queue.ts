@@ -1,17 +1,17 @@
 /** Writes commands to the journal in group commits, and executes them once they are flushed. */
 
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
-import { unknownOutcome } from '../system/store-error.js';
-import type { ArrivingFrames } from './encoding/block-encoding.js';
-import { totalBytes } from './encoding/frames.js';
-import type { StoreState } from './index/store-state.js';
-import { type Command, type DecodedCommand, encodeCommand } from './journal/commands.js';
-import type { Journal } from './journal/journal.js';
-import { loadOf, sumOfLoads } from './maintenance/checkpoint-cost.js';
-import type { Checkpointer } from './maintenance/checkpointer.js';
-import type { DiskReserve } from './maintenance/disk-reserve.js';
-import type { BlockStoreOptions } from './store-options.js';
-import { execute, type HashedCommand, hashCommand, type Outcome } from './writes/execute.js';
+import { unknownOutcome } from '../system/store-error.ts';
+import type { ArrivingFrames } from './encoding/block-encoding.ts';
+import { totalBytes } from './encoding/frames.ts';
+import type { StoreState } from './index/store-state.ts';
+import { type Command, type DecodedCommand, encodeCommand } from './journal/commands.ts';
+import type { Journal } from './journal/journal.ts';
+import { loadOf, sumOfLoads } from './maintenance/checkpoint-cost.ts';
+import type { Checkpointer } from './maintenance/checkpointer.ts';
+import type { DiskReserve } from './maintenance/disk-reserve.ts';
+import type { BlockStoreOptions } from './store-options.ts';
+import { execute, type HashedCommand, hashCommand, type Outcome } from './writes/execute.ts';
 
 interface CommitQueueOptions {
   readonly state: StoreState;

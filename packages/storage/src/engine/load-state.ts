@@ -1,22 +1,22 @@
 /** Recovery: verifies and repairs the tables, and replays the journal on top of the last checkpoint. */
 
 import { MendlogError } from '@mendlog/core';
-import { ORDINALS } from './blocks/positions.js';
-import { isSegmentName } from './blocks/segment-files.js';
-import { namedRows } from './index/metadata.js';
-import { STORE_ROW_KEY, type StoreRow, StoreState } from './index/store-state.js';
-import { decodeCommands } from './journal/commands.js';
-import { Journal } from './journal/journal.js';
-import { createJournal, JOURNAL_FILES, recoverJournal } from './journal/recover-journal.js';
-import { markCutOff, markRemembered, reusedFiles, unreferencedFiles } from './maintenance/check-files.js';
-import { rebuildIndex } from './maintenance/rebuild-index.js';
-import { missingWrites } from './missing-writes.js';
-import type { Files } from './ports/files.js';
-import type { BlockStoreOptions } from './store-options.js';
-import { repairTables } from './tables/repair-tables.js';
-import { TABLES } from './tables/schema.js';
-import { Tables } from './tables/tables.js';
-import { execute, hashCommand } from './writes/execute.js';
+import { ORDINALS } from './blocks/positions.ts';
+import { isSegmentName } from './blocks/segment-files.ts';
+import { namedRows } from './index/metadata.ts';
+import { STORE_ROW_KEY, type StoreRow, StoreState } from './index/store-state.ts';
+import { decodeCommands } from './journal/commands.ts';
+import { Journal } from './journal/journal.ts';
+import { createJournal, JOURNAL_FILES, recoverJournal } from './journal/recover-journal.ts';
+import { markCutOff, markRemembered, reusedFiles, unreferencedFiles } from './maintenance/check-files.ts';
+import { rebuildIndex } from './maintenance/rebuild-index.ts';
+import { missingWrites } from './missing-writes.ts';
+import type { Files } from './ports/files.ts';
+import type { BlockStoreOptions } from './store-options.ts';
+import { repairTables } from './tables/repair-tables.ts';
+import { TABLES } from './tables/schema.ts';
+import { Tables } from './tables/tables.ts';
+import { execute, hashCommand } from './writes/execute.ts';
 
 export interface LoadedState {
   readonly state: StoreState;

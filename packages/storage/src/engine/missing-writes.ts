@@ -5,10 +5,10 @@
 
 import { frameCounter, frameTimeMs, itemsOf } from '@mendlog/core';
 import type { LossEntry } from '@mendlog/core/repair';
-import type { StoreState } from './index/store-state.js';
-import { decodeCommands } from './journal/commands.js';
-import type { JournalCommit } from './journal/journal-format.js';
-import type { JournalGap } from './journal/recover-journal.js';
+import type { StoreState } from './index/store-state.ts';
+import { decodeCommands } from './journal/commands.ts';
+import type { JournalCommit } from './journal/journal-format.ts';
+import type { JournalGap } from './journal/recover-journal.ts';
 
 export type MissingWrites = Pick<LossEntry, 'cause' | 'partitions' | 'fromMs' | 'toMs'>;
 

@@ -2,18 +2,18 @@
 
 import { MendlogError, messageOf } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { CommitQueue } from './commit-queue.js';
-import type { StoreState } from './index/store-state.js';
-import { NO_CHANGE } from './journal/commands.js';
-import type { Journal } from './journal/journal.js';
-import { loadState } from './load-state.js';
-import { Checkpointer } from './maintenance/checkpointer.js';
-import { Cleaner } from './maintenance/cleaner.js';
-import { DiskReserve } from './maintenance/disk-reserve.js';
-import type { BlockStoreOptions } from './store-options.js';
-import type { Applied } from './writes/apply-records.js';
-import type { HashedCommand, Outcome } from './writes/execute.js';
-import { recountStale } from './writes/recount.js';
+import { CommitQueue } from './commit-queue.ts';
+import type { StoreState } from './index/store-state.ts';
+import { NO_CHANGE } from './journal/commands.ts';
+import type { Journal } from './journal/journal.ts';
+import { loadState } from './load-state.ts';
+import { Checkpointer } from './maintenance/checkpointer.ts';
+import { Cleaner } from './maintenance/cleaner.ts';
+import { DiskReserve } from './maintenance/disk-reserve.ts';
+import type { BlockStoreOptions } from './store-options.ts';
+import type { Applied } from './writes/apply-records.ts';
+import type { HashedCommand, Outcome } from './writes/execute.ts';
+import { recountStale } from './writes/recount.ts';
 
 interface EngineEvents {
   readonly onApplied: (applied: Applied) => void;

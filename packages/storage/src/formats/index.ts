@@ -1,10 +1,10 @@
 /** Formats that are both stored and sent between nodes. */
 
-export { isIntactFrame } from '../bytes/verify-frame.js';
-export { ClusterIdentityShape } from './cluster-identity-schema.js';
-export { add48, low48, RecentFingerprints, watermarkHash } from './fingerprint.js';
-export { sealSecret, unsealSecret } from './sealed-secret.js';
-export { secretCheckText } from './secret-check.js';
+export { isIntactFrame } from '../bytes/verify-frame.ts';
+export { ClusterIdentityShape } from './cluster-identity-schema.ts';
+export { add48, low48, RecentFingerprints, watermarkHash } from './fingerprint.ts';
+export { sealSecret, unsealSecret } from './sealed-secret.ts';
+export { secretCheckText } from './secret-check.ts';
 export {
   grantShape,
   ISSUERS_MAX,
@@ -13,4 +13,4 @@ export {
   TokenEntryShape,
   TokenId,
   TokenName,
-} from './token-schemas.js';
+} from './token-schemas.ts';

@@ -6,7 +6,7 @@
 import { readSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { OpenedEnvironment } from './opened-environment.js';
+import type { OpenedEnvironment } from './opened-environment.ts';
 
 const META_PAGES = 2;
 const CHUNK_BYTES = 4 * 1024 ** 2;

@@ -5,7 +5,7 @@
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { codeOf } from '@mendlog/core';
-import { pageBytesOf, snapshotsIn } from './validate-file.js';
+import { pageBytesOf, snapshotsIn } from './validate-file.ts';
 import {
   freePagesOf,
   IN_OWN_PAGES,
@@ -15,7 +15,7 @@ import {
   type PageTest,
   type Snapshot,
   u64,
-} from './validate-pages.js';
+} from './validate-pages.ts';
 
 export interface LooseRow {
   readonly key: Buffer;

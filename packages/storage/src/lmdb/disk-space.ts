@@ -12,8 +12,8 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { freeBytes } from '../system/store-error.js';
-import { allocate } from './preallocate.js';
+import { freeBytes } from '../system/store-error.ts';
+import { allocate } from './preallocate.ts';
 
 /** Headroom for a commit's branch pages and free list, on top of its payload. */
 const COMMIT_BYTES = 256 * 1024;

@@ -5,9 +5,9 @@
  *
  * The commit is already in the file, so a failed flush cannot reject it. It is retried while callers wait.
  */
-import { flushToDisk } from '../data-dir/durable-file.js';
-import { unknownOutcome } from '../system/store-error.js';
-import { RetryLoop } from './retry-loop.js';
+import { flushToDisk } from '../data-dir/durable-file.ts';
+import { unknownOutcome } from '../system/store-error.ts';
+import { RetryLoop } from './retry-loop.ts';
 
 export class DriveFlush {
   readonly #path: string;

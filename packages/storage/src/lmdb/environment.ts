@@ -16,19 +16,19 @@ import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Key } from 'lmdb';
-import { copyPermissions } from '../data-dir/dir-owner.js';
-import { flushFile, flushFolder, flushToDisk, renamePatiently } from '../data-dir/durable-file.js';
-import { DiskWatch } from '../system/disk-watch.js';
-import { diskError, freeBytes, unknownOutcome } from '../system/store-error.js';
-import { copyEnvironment } from './copy-environment.js';
-import { DiskSpace } from './disk-space.js';
-import { DriveFlush } from './drive-flush.js';
-import { openLmdb } from './open-lmdb.js';
-import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
-import { bytesInUse } from './pages-in-use.js';
-import { RetryLoop } from './retry-loop.js';
-import { Table, type TableOptions } from './table.js';
-import { undoTransaction } from './validate-file.js';
+import { copyPermissions } from '../data-dir/dir-owner.ts';
+import { flushFile, flushFolder, flushToDisk, renamePatiently } from '../data-dir/durable-file.ts';
+import { DiskWatch } from '../system/disk-watch.ts';
+import { diskError, freeBytes, unknownOutcome } from '../system/store-error.ts';
+import { copyEnvironment } from './copy-environment.ts';
+import { DiskSpace } from './disk-space.ts';
+import { DriveFlush } from './drive-flush.ts';
+import { openLmdb } from './open-lmdb.ts';
+import { CommitFailure, OpenedEnvironment } from './opened-environment.ts';
+import { bytesInUse } from './pages-in-use.ts';
+import { RetryLoop } from './retry-loop.ts';
+import { Table, type TableOptions } from './table.ts';
+import { undoTransaction } from './validate-file.ts';
 
 interface EnvironmentOptions {
   /** Notified of rejected writes. */

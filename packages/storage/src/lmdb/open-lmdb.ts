@@ -3,7 +3,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { open, type RootDatabase, type RootDatabaseOptions } from 'lmdb';
-import { makePrivateFolder, PRIVATE_FILE } from '../data-dir/private-files.js';
+import { makePrivateFolder, PRIVATE_FILE } from '../data-dir/private-files.ts';
 
 /**
  * The options for every environment, which turn off two defaults of lmdb-js. With overlapping sync, a commit resolves

@@ -5,7 +5,7 @@
  * reserved space.
  */
 import { closeSync, openSync } from 'node:fs';
-import { koffi } from '../system/koffi.js';
+import { koffi } from '../system/koffi.ts';
 
 const KEEP_SIZE = 1;
 

@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { checkPages, type LmdbSchema, type Snapshot, u64 } from './validate-pages.js';
+import { checkPages, type LmdbSchema, type Snapshot, u64 } from './validate-pages.ts';
 
 const META_PAGE = 8;
 const MAGIC = 0xbeefc0de;

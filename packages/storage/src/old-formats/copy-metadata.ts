@@ -10,13 +10,13 @@ import {
   packItems,
   type StoredHintBatch,
 } from '@mendlog/core';
-import { higherKey } from '../engine/index/append-index.js';
-import type { Command } from '../engine/journal/commands.js';
-import { inParts } from '../engine/maintenance/place-blocks.js';
-import { recordKeyOf } from '../engine/reads/key-reads.js';
-import { VOTE_NOTE } from '../engine/reads/store-reads.js';
-import type { CopyContext } from './copy-records.js';
-import type { LegacyPartition } from './legacy-store.js';
+import { higherKey } from '../engine/index/append-index.ts';
+import type { Command } from '../engine/journal/commands.ts';
+import { inParts } from '../engine/maintenance/place-blocks.ts';
+import { recordKeyOf } from '../engine/reads/key-reads.ts';
+import { VOTE_NOTE } from '../engine/reads/store-reads.ts';
+import type { CopyContext } from './copy-records.ts';
+import type { LegacyPartition } from './legacy-store.ts';
 
 const BATCH_PARTITIONS = 256;
 const BATCH_KEYS = 8192;

@@ -4,16 +4,16 @@
  */
 
 import { isSameRow, packItems, ROW_BYTES } from '@mendlog/core';
-import type { BlockStore } from '../engine/block-store.js';
-import { arrivalAt } from '../engine/blocks/positions.js';
-import { totalBytes } from '../engine/encoding/frames.js';
-import { segmentOf } from '../engine/index/digest-tree.js';
-import type { IndexedPartition } from './index-rows.js';
-import type { LegacyPartition, LegacyStore } from './legacy-store.js';
-import { type CopiedRecord, LiveRecords } from './live-records.js';
-import { consecutive } from './log-entry.js';
-import { POSITIONS } from './pack-block.js';
-import type { Survey } from './survey.js';
+import type { BlockStore } from '../engine/block-store.ts';
+import { arrivalAt } from '../engine/blocks/positions.ts';
+import { totalBytes } from '../engine/encoding/frames.ts';
+import { segmentOf } from '../engine/index/digest-tree.ts';
+import type { IndexedPartition } from './index-rows.ts';
+import type { LegacyPartition, LegacyStore } from './legacy-store.ts';
+import { type CopiedRecord, LiveRecords } from './live-records.ts';
+import { consecutive } from './log-entry.ts';
+import { POSITIONS } from './pack-block.ts';
+import type { Survey } from './survey.ts';
 
 export interface CopyContext {
   readonly source: LegacyStore;

@@ -8,9 +8,9 @@ import {
   VERSION_BYTES,
   type Version,
 } from '@mendlog/core';
-import { viewOf } from '../bytes/view-of.js';
-import { ORDINALS } from '../engine/blocks/positions.js';
-import { POSITIONS } from './pack-block.js';
+import { viewOf } from '../bytes/view-of.ts';
+import { ORDINALS } from '../engine/blocks/positions.ts';
+import { POSITIONS } from './pack-block.ts';
 
 /** Live records of one arrival number, with consecutive counters and positions. */
 export interface IndexedRun extends Version {

@@ -9,7 +9,7 @@
  */
 
 import { readCounter } from '@mendlog/core';
-import type { Checksum } from './log-entry.js';
+import type { Checksum } from './log-entry.ts';
 
 const BLOCK_BYTES = 4096;
 const RING_BYTES = 4 * 1024 * 1024;

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { APPEND_KEY_BYTES, type AppendClaim, type LogRecord, ROW_BYTES, readVersion } from '@mendlog/core';
 import type { RootDatabase } from 'lmdb';
 import { z } from 'zod';
-import { viewOf } from '../bytes/view-of.js';
-import type { StoredRow } from '../engine/ports/database.js';
-import { objectFormat } from '../engine/tables/row-format.js';
-import { openLmdb } from '../lmdb/open-lmdb.js';
-import { RowChecksum } from '../lmdb/row-checksum.js';
-import { corruptionIn } from '../lmdb/validate-file.js';
-import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.js';
+import { viewOf } from '../bytes/view-of.ts';
+import type { StoredRow } from '../engine/ports/database.ts';
+import { objectFormat } from '../engine/tables/row-format.ts';
+import { openLmdb } from '../lmdb/open-lmdb.ts';
+import { RowChecksum } from '../lmdb/row-checksum.ts';
+import { corruptionIn } from '../lmdb/validate-file.ts';
+import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.ts';
 import {
   BLOCK_COUNTERS,
   decodeAppendRow,
@@ -24,9 +24,9 @@ import {
   type IndexedPartition,
   type IndexedRun,
   RANGE_COUNTERS,
-} from './index-rows.js';
-import { type BinaryTable, binaryTable } from './legacy-tables.js';
-import { numberKey } from './log-entry.js';
+} from './index-rows.ts';
+import { type BinaryTable, binaryTable } from './legacy-tables.ts';
+import { numberKey } from './log-entry.ts';
 
 const COMMON_TABLES = ['blocks', 'rows', 'keys', 'partitions', 'live', 'outworn', 'meta'];
 const UNCHECKED_SCHEMA: LmdbSchema = new Map(

@@ -7,13 +7,13 @@ import type { MembershipNote } from '@mendlog/core';
 import { codeOf, type DigestKernel, MendlogError, messageOf, type StoredHintBatch } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 import type { RootDatabase } from 'lmdb';
-import { CHECKED_FORMAT, OLDEST_FORMAT, type StoreMeta } from '../data-dir/meta-file.js';
-import { ORDINALS } from '../engine/blocks/positions.js';
-import type { StoreIdentity } from '../engine/index/store-state.js';
-import { openLmdb } from '../lmdb/open-lmdb.js';
-import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
-import { hasPeersIn } from '../store/store-identity.js';
-import { readJournal } from './journal-batch.js';
+import { CHECKED_FORMAT, OLDEST_FORMAT, type StoreMeta } from '../data-dir/meta-file.ts';
+import { ORDINALS } from '../engine/blocks/positions.ts';
+import type { StoreIdentity } from '../engine/index/store-state.ts';
+import { openLmdb } from '../lmdb/open-lmdb.ts';
+import { makeLmdbFileSafe } from '../lmdb/validate-file.ts';
+import { hasPeersIn } from '../store/store-identity.ts';
+import { readJournal } from './journal-batch.ts';
 import {
   type BinaryTable,
   binaryTable,
@@ -21,11 +21,11 @@ import {
   LegacyMetadata,
   readableRows,
   storedRowCount,
-} from './legacy-tables.js';
-import { type Checksum, decodeEntry, type EntryRecord, logChecksum, numberKey } from './log-entry.js';
-import { PACK_SLOTS } from './pack-block.js';
-import { type Pack, readPack } from './packs.js';
-import { hintOf } from './stored-hint.js';
+} from './legacy-tables.ts';
+import { type Checksum, decodeEntry, type EntryRecord, logChecksum, numberKey } from './log-entry.ts';
+import { PACK_SLOTS } from './pack-block.ts';
+import { type Pack, readPack } from './packs.ts';
+import { hintOf } from './stored-hint.ts';
 
 export class LegacyLog {
   readonly metadata: LegacyMetadata;

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import type { DigestKernel } from '@mendlog/core';
 import type { VoteNote } from '@mendlog/core/repair';
 import { partitionKey } from '@mendlog/merkle';
-import type { StoreMeta } from '../data-dir/meta-file.js';
-import type { LmdbStoreOptions } from '../store/store-options.js';
-import type { IndexedPartition } from './index-rows.js';
-import { LegacyIndex } from './legacy-index.js';
-import type { LegacyLog } from './legacy-log.js';
-import type { LoggedPartition } from './legacy-tables.js';
+import type { StoreMeta } from '../data-dir/meta-file.ts';
+import type { LmdbStoreOptions } from '../store/store-options.ts';
+import type { IndexedPartition } from './index-rows.ts';
+import { LegacyIndex } from './legacy-index.ts';
+import type { LegacyLog } from './legacy-log.ts';
+import type { LoggedPartition } from './legacy-tables.ts';
 
 export interface LegacyPartition extends LoggedPartition {
   readonly name: string;

@@ -6,8 +6,8 @@
 import { codeOf, MendlogError } from '@mendlog/core';
 import type { Key, Database as LmdbTable, RootDatabase } from 'lmdb';
 import { Packr } from 'msgpackr';
-import { RowChecksum } from '../lmdb/row-checksum.js';
-import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.js';
+import { RowChecksum } from '../lmdb/row-checksum.ts';
+import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.ts';
 
 export type BinaryTable = LmdbTable<Buffer, Buffer>;
 

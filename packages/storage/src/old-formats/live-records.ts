@@ -10,12 +10,12 @@ import {
   TAG_BYTES,
 } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { arrivalAt } from '../engine/blocks/positions.js';
-import type { IndexedRun } from './index-rows.js';
-import type { LegacyStore } from './legacy-store.js';
-import type { EntryRecord, LoggedRecord } from './log-entry.js';
-import { recordsOfPack } from './packs.js';
-import { isIntactRecord, type Survey, type SuspectRecord } from './survey.js';
+import { arrivalAt } from '../engine/blocks/positions.ts';
+import type { IndexedRun } from './index-rows.ts';
+import type { LegacyStore } from './legacy-store.ts';
+import type { EntryRecord, LoggedRecord } from './log-entry.ts';
+import { recordsOfPack } from './packs.ts';
+import { isIntactRecord, type Survey, type SuspectRecord } from './survey.ts';
 
 export interface CopiedRecord extends LoggedRecord {
   /** Set for a corrupt record: its hash, or zeros if that is unknown. */

@@ -7,11 +7,11 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isForeignFile, MendlogError } from '@mendlog/core';
-import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
-import { chownToDirOwner } from '../data-dir/dir-owner.js';
-import { writeDurably } from '../data-dir/durable-file.js';
-import { LOSS_FILE, LossFile } from '../data-dir/loss-file.js';
-import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
+import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.ts';
+import { chownToDirOwner } from '../data-dir/dir-owner.ts';
+import { writeDurably } from '../data-dir/durable-file.ts';
+import { LOSS_FILE, LossFile } from '../data-dir/loss-file.ts';
+import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.ts';
 import {
   BLOCK_FORMAT,
   CHECKED_FORMAT,
@@ -19,19 +19,19 @@ import {
   STORE_FORMAT,
   type StoreMeta,
   writeMeta,
-} from '../data-dir/meta-file.js';
-import { discardNextLog } from '../data-dir/next-log.js';
-import { forgetCleanStop } from '../data-dir/stop-file.js';
-import { metaOf } from '../data-dir/stored-secret.js';
-import type { StoreIdentity } from '../engine/index/store-state.js';
-import { corruptionIn } from '../lmdb/validate-file.js';
-import type { ReplaceStore } from '../store/lmdb-store.js';
-import { confirmIdentity, openMeta, setJournalAside } from '../store/store-identity.js';
-import { LegacyLog } from './legacy-log.js';
-import { LegacyStore } from './legacy-store.js';
-import { LEGACY_SCHEMA } from './legacy-tables.js';
-import { finishSwitch, switchLog } from './switch-log.js';
-import { type NextLogOptions, writeNextLog } from './write-next-log.js';
+} from '../data-dir/meta-file.ts';
+import { discardNextLog } from '../data-dir/next-log.ts';
+import { forgetCleanStop } from '../data-dir/stop-file.ts';
+import { metaOf } from '../data-dir/stored-secret.ts';
+import type { StoreIdentity } from '../engine/index/store-state.ts';
+import { corruptionIn } from '../lmdb/validate-file.ts';
+import type { ReplaceStore } from '../store/lmdb-store.ts';
+import { confirmIdentity, openMeta, setJournalAside } from '../store/store-identity.ts';
+import { LegacyLog } from './legacy-log.ts';
+import { LegacyStore } from './legacy-store.ts';
+import { LEGACY_SCHEMA } from './legacy-tables.ts';
+import { finishSwitch, switchLog } from './switch-log.ts';
+import { type NextLogOptions, writeNextLog } from './write-next-log.ts';
 
 export interface MigrationOptions extends NextLogOptions {
   /** Another data directory to write to. `dataDir` then keeps its format. */

@@ -9,12 +9,12 @@
 
 import { brotliDecompressSync } from 'node:zlib';
 import { itemAt } from '@mendlog/core';
-import { arrivalAt } from '../engine/blocks/positions.js';
-import { plainView } from '../engine/encoding/frames.js';
-import { RowChecksum } from '../lmdb/row-checksum.js';
-import type { BinaryTable } from './legacy-tables.js';
-import { type Checksum, type LoggedRecord, numberKey } from './log-entry.js';
-import { BLOCK_BYTES_MAX, decodeBlock, PACK_SLOTS, POSITIONS } from './pack-block.js';
+import { arrivalAt } from '../engine/blocks/positions.ts';
+import { plainView } from '../engine/encoding/frames.ts';
+import { RowChecksum } from '../lmdb/row-checksum.ts';
+import type { BinaryTable } from './legacy-tables.ts';
+import { type Checksum, type LoggedRecord, numberKey } from './log-entry.ts';
+import { BLOCK_BYTES_MAX, decodeBlock, PACK_SLOTS, POSITIONS } from './pack-block.ts';
 
 export interface Pack {
   /** The arrival numbers of the pack's entries. Empty if the pack's directory row is corrupt. */

@@ -13,7 +13,7 @@ import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import { checkHint } from '@mendlog/core/repair';
 import { Unpackr } from 'msgpackr';
 import { z } from 'zod';
-import type { Checksum } from './log-entry.js';
+import type { Checksum } from './log-entry.ts';
 
 const Bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
 

@@ -1,12 +1,12 @@
 /** Verifies all checksums of a legacy store, and finds out from its index which records the corrupt parts held. */
 
 import { formatVersion, type LogRecord, type Version } from '@mendlog/core';
-import { isIntactFrame } from '../bytes/verify-frame.js';
-import { arrivalAt } from '../engine/blocks/positions.js';
-import type { LegacyIndex } from './legacy-index.js';
-import type { LegacyPartition, LegacyStore } from './legacy-store.js';
-import type { EntryRecord } from './log-entry.js';
-import { PACK_SLOTS } from './pack-block.js';
+import { isIntactFrame } from '../bytes/verify-frame.ts';
+import { arrivalAt } from '../engine/blocks/positions.ts';
+import type { LegacyIndex } from './legacy-index.ts';
+import type { LegacyPartition, LegacyStore } from './legacy-store.ts';
+import type { EntryRecord } from './log-entry.ts';
+import { PACK_SLOTS } from './pack-block.ts';
 
 /** What is known about a live record that may be unreadable. */
 export interface SuspectRecord {

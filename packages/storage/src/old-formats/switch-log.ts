@@ -7,10 +7,10 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isForeignFile } from '@mendlog/core';
-import { chownToDirOwner } from '../data-dir/dir-owner.js';
-import { flushFolder, flushNames, renamePatiently } from '../data-dir/durable-file.js';
-import { BLOCK_FORMAT, peekMeta, STORE_FORMAT, type StoreMeta, writeMeta } from '../data-dir/meta-file.js';
-import { discardNextLog, nextLogOf } from '../data-dir/next-log.js';
+import { chownToDirOwner } from '../data-dir/dir-owner.ts';
+import { flushFolder, flushNames, renamePatiently } from '../data-dir/durable-file.ts';
+import { BLOCK_FORMAT, peekMeta, STORE_FORMAT, type StoreMeta, writeMeta } from '../data-dir/meta-file.ts';
+import { discardNextLog, nextLogOf } from '../data-dir/next-log.ts';
 
 /**
  * Replaces the log with the one in `log/next`, which must be closed and flushed. `meta` is the content of meta.json

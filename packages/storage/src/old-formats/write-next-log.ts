@@ -4,16 +4,16 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { discardNextLog, nextLogOf } from '../data-dir/next-log.js';
-import { BlockStore } from '../engine/block-store.js';
-import type { StoreIdentity } from '../engine/index/store-state.js';
-import type { LmdbStoreOptions } from '../store/store-options.js';
-import { withSystemPorts } from '../store/system-ports.js';
-import { isCorruptionError } from '../system/store-error.js';
-import { copyMetadata } from './copy-metadata.js';
-import { type CopyContext, copyRecords } from './copy-records.js';
-import type { LegacyStore } from './legacy-store.js';
-import { Survey } from './survey.js';
+import { discardNextLog, nextLogOf } from '../data-dir/next-log.ts';
+import { BlockStore } from '../engine/block-store.ts';
+import type { StoreIdentity } from '../engine/index/store-state.ts';
+import type { LmdbStoreOptions } from '../store/store-options.ts';
+import { withSystemPorts } from '../store/system-ports.ts';
+import { isCorruptionError } from '../system/store-error.ts';
+import { copyMetadata } from './copy-metadata.ts';
+import { type CopyContext, copyRecords } from './copy-records.ts';
+import type { LegacyStore } from './legacy-store.ts';
+import { Survey } from './survey.ts';
 
 interface MigrationProgress {
   readonly step: 'checking' | 'copying' | 'verifying';

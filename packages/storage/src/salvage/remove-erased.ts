@@ -3,7 +3,7 @@
  * becomes a partition of its own, so an eraser and its victim may end up in different partitions.
  */
 import { EraserSet, frameVersion, type TailRecord } from '@mendlog/core';
-import type { BlockStore } from '../engine/block-store.js';
+import type { BlockStore } from '../engine/block-store.ts';
 
 const PAGE = { recordsMax: 4096, bytesMax: 4 * 1024 * 1024 };
 

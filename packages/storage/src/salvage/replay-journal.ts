@@ -4,9 +4,9 @@
  */
 
 import { frameVersion, itemsOf, type Version } from '@mendlog/core';
-import type { BlockStore } from '../engine/block-store.js';
-import { type DecodedCommand, decodeCommands } from '../engine/journal/commands.js';
-import type { JournalCommit } from '../engine/journal/journal-format.js';
+import type { BlockStore } from '../engine/block-store.ts';
+import { type DecodedCommand, decodeCommands } from '../engine/journal/commands.ts';
+import type { JournalCommit } from '../engine/journal/journal-format.ts';
 
 interface Replay {
   readonly target: BlockStore;

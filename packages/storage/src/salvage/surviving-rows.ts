@@ -1,14 +1,14 @@
 /** Collects the rows that describe records from all pages of a data.mdb, without relying on its trees. */
 
 import { existsSync } from 'node:fs';
-import type { Block } from '../engine/blocks/block.js';
-import { BLOCK_ROWS } from '../engine/blocks/block-rows.js';
-import { METADATA_SCOPES } from '../engine/index/metadata.js';
-import { PARTITION_ROWS, type PartitionRow } from '../engine/index/partition.js';
-import { type StoreRow, storeRowIn } from '../engine/index/store-state.js';
-import { NUMBER_KEYS, scopeOf } from '../engine/tables/row-format.js';
-import { isIntactRow, TABLES, type TableSchema } from '../engine/tables/schema.js';
-import { DamagedFile, type LooseRow } from '../lmdb/damaged-file.js';
+import type { Block } from '../engine/blocks/block.ts';
+import { BLOCK_ROWS } from '../engine/blocks/block-rows.ts';
+import { METADATA_SCOPES } from '../engine/index/metadata.ts';
+import { PARTITION_ROWS, type PartitionRow } from '../engine/index/partition.ts';
+import { type StoreRow, storeRowIn } from '../engine/index/store-state.ts';
+import { NUMBER_KEYS, scopeOf } from '../engine/tables/row-format.ts';
+import { isIntactRow, TABLES, type TableSchema } from '../engine/tables/schema.ts';
+import { DamagedFile, type LooseRow } from '../lmdb/damaged-file.ts';
 
 export interface SurvivingRows {
   store: StoreRow | undefined;

@@ -12,26 +12,26 @@ import {
   type WipeProgress,
 } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
-import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.js';
-import type { BackupManifest } from '../backup/manifest.js';
-import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
-import { chownToDirOwner } from '../data-dir/dir-owner.js';
-import { LossFile } from '../data-dir/loss-file.js';
-import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
-import { BLOCK_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
-import { discardNextLog } from '../data-dir/next-log.js';
-import type { OpenMeta } from '../data-dir/open-meta.js';
-import { expectNothingAside } from '../data-dir/set-aside.js';
-import { forgetCleanStop, readCleanStop, writeCleanStop } from '../data-dir/stop-file.js';
-import { BlockStore } from '../engine/block-store.js';
-import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
-import { DiskWatch } from '../system/disk-watch.js';
-import { type IntegrityReport, reportOf } from './integrity-report.js';
-import { setDamagedFilesAside } from './record-damage.js';
-import { confirmIdentity, hasPeersIn, openMeta, recordIdentity, setJournalAside } from './store-identity.js';
-import { StoreLineage } from './store-lineage.js';
-import type { LmdbStoreOptions } from './store-options.js';
-import { type SystemPorts, withSystemPorts } from './system-ports.js';
+import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.ts';
+import type { BackupManifest } from '../backup/manifest.ts';
+import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.ts';
+import { chownToDirOwner } from '../data-dir/dir-owner.ts';
+import { LossFile } from '../data-dir/loss-file.ts';
+import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.ts';
+import { BLOCK_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.ts';
+import { discardNextLog } from '../data-dir/next-log.ts';
+import type { OpenMeta } from '../data-dir/open-meta.ts';
+import { expectNothingAside } from '../data-dir/set-aside.ts';
+import { forgetCleanStop, readCleanStop, writeCleanStop } from '../data-dir/stop-file.ts';
+import { BlockStore } from '../engine/block-store.ts';
+import { JOURNAL_FILES } from '../engine/journal/recover-journal.ts';
+import { DiskWatch } from '../system/disk-watch.ts';
+import { type IntegrityReport, reportOf } from './integrity-report.ts';
+import { setDamagedFilesAside } from './record-damage.ts';
+import { confirmIdentity, hasPeersIn, openMeta, recordIdentity, setJournalAside } from './store-identity.ts';
+import { StoreLineage } from './store-lineage.ts';
+import type { LmdbStoreOptions } from './store-options.ts';
+import { type SystemPorts, withSystemPorts } from './system-ports.ts';
 
 /**
  * A callback for a store that is too damaged to open. It runs while the directory is locked, and must move the store

@@ -2,12 +2,12 @@
 
 import { join } from 'node:path';
 import type { MendlogError } from '@mendlog/core';
-import { LossFile } from '../data-dir/loss-file.js';
-import { foundersOf, setAside, setFilesAside } from '../data-dir/set-aside.js';
-import { type CleanStop, readCleanStop } from '../data-dir/stop-file.js';
-import { metaOf } from '../data-dir/stored-secret.js';
-import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
-import type { MissingWrites } from '../engine/missing-writes.js';
+import { LossFile } from '../data-dir/loss-file.ts';
+import { foundersOf, setAside, setFilesAside } from '../data-dir/set-aside.ts';
+import { type CleanStop, readCleanStop } from '../data-dir/stop-file.ts';
+import { metaOf } from '../data-dir/stored-secret.ts';
+import { JOURNAL_FILES } from '../engine/journal/recover-journal.ts';
+import type { MissingWrites } from '../engine/missing-writes.ts';
 
 /**
  * Records a damaged store in losses.json, moves it to `set-aside/`, and returns its new path. Throws like setAside().

@@ -5,19 +5,19 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MembershipNote } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
-import { flushNames } from '../data-dir/durable-file.js';
+import { flushNames } from '../data-dir/durable-file.ts';
 import {
   checkLogIsSame,
   checkLogIsThere,
   checkNode,
   checkSecret,
   ensureMeta,
-} from '../data-dir/meta-file.js';
-import { OpenMeta } from '../data-dir/open-meta.js';
-import { makePrivateFolder } from '../data-dir/private-files.js';
-import { copySealedSecret } from '../data-dir/stored-secret.js';
-import type { StoreIdentity } from '../engine/index/store-state.js';
-import type { LmdbStoreOptions } from './store-options.js';
+} from '../data-dir/meta-file.ts';
+import { OpenMeta } from '../data-dir/open-meta.ts';
+import { makePrivateFolder } from '../data-dir/private-files.ts';
+import { copySealedSecret } from '../data-dir/stored-secret.ts';
+import type { StoreIdentity } from '../engine/index/store-state.ts';
+import type { LmdbStoreOptions } from './store-options.ts';
 
 /**
  * Reads meta.json, or creates it in a new directory, and checks the node ID, the secret and that the log exists. Throws

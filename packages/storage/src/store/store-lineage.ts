@@ -13,8 +13,8 @@ import {
   type StorePosition,
   type StoreRun,
 } from '@mendlog/core/repair';
-import type { OpenMeta } from '../data-dir/open-meta.js';
-import type { BlockStore } from '../engine/block-store.js';
+import type { OpenMeta } from '../data-dir/open-meta.ts';
+import type { BlockStore } from '../engine/block-store.ts';
 
 export class StoreLineage implements Lineage {
   readonly isReopened: boolean;

@@ -3,15 +3,15 @@
 import { statfsSync } from 'node:fs';
 import { partitionKey } from '@mendlog/merkle';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { compressionThread } from '../compression/compression-thread.js';
-import { makePrivateFolder } from '../data-dir/private-files.js';
-import { ShrinkingDatabase } from '../engine/maintenance/shrinking-database.js';
-import { settingsForDisk } from '../engine/settings/checkpoint-and-block-sizes.js';
-import type { BlockStoreOptions } from '../engine/store-options.js';
-import { LmdbDatabase } from '../engine/system/lmdb-database.js';
-import { SystemFiles } from '../engine/system/system-files.js';
-import type { DiskWatch } from '../system/disk-watch.js';
-import type { LmdbStoreOptions } from './store-options.js';
+import { compressionThread } from '../compression/compression-thread.ts';
+import { makePrivateFolder } from '../data-dir/private-files.ts';
+import { ShrinkingDatabase } from '../engine/maintenance/shrinking-database.ts';
+import { settingsForDisk } from '../engine/settings/checkpoint-and-block-sizes.ts';
+import type { BlockStoreOptions } from '../engine/store-options.ts';
+import { LmdbDatabase } from '../engine/system/lmdb-database.ts';
+import { SystemFiles } from '../engine/system/system-files.ts';
+import type { DiskWatch } from '../system/disk-watch.ts';
+import type { LmdbStoreOptions } from './store-options.ts';
 
 export interface SystemPorts
   extends Pick<BlockStoreOptions, 'runtime' | 'files' | 'settings' | 'compress' | 'kernel' | 'tagKeyOf'> {

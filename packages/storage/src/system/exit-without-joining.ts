@@ -1,5 +1,5 @@
 /** Ends the process without waiting for its thread pool, which `process.exit()` does wait for. */
-import { koffi } from './koffi.js';
+import { koffi } from './koffi.ts';
 
 /** Runs the `exit` listeners first, and exits with `process.exitCode`. On Windows, it is a plain exit. */
 export function exitWithoutJoining(): never {

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { type FileCall, FileThread } from './file-thread.js';
+import { type FileCall, FileThread } from './file-thread.ts';
 
 export const THREADS_MAX = 16;
 const IDLE_MS = 30_000;

@@ -15,9 +15,9 @@ import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore, TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { readMeta } from '../../src/data-dir/meta-file.js';
-import { compressBlocks } from '../../src/engine/encoding/compress-blocks.js';
-import type { LmdbStore } from '../../src/store/lmdb-store.js';
+import { readMeta } from '../../src/data-dir/meta-file.ts';
+import { compressBlocks } from '../../src/engine/encoding/compress-blocks.ts';
+import type { LmdbStore } from '../../src/store/lmdb-store.ts';
 
 const WAIT = { timeout: 20_000 };
 const formsOf = (store: LmdbStore) =>

@@ -6,7 +6,7 @@ import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CompressionThread, compressionThread } from '../../src/compression/compression-thread.js';
+import { CompressionThread, compressionThread } from '../../src/compression/compression-thread.ts';
 
 const blocksOf = (count: number) =>
   counters(1, count).map(() =>
@@ -24,7 +24,7 @@ test('compression thread: accepts only large jobs', async () => {
 });
 
 test('compression thread: takes all jobs while it starts, and gets help only once it runs', async () => {
-  const threads = new CompressionThread(new URL('../../dist/compression/thread-main.js', import.meta.url));
+  const threads = new CompressionThread(new URL('../../src/compression/thread-main.ts', import.meta.url));
   const onStarted = vi.fn();
   process.on('worker', onStarted);
   onTestFinished(() => void process.off('worker', onStarted));
@@ -51,9 +51,9 @@ test.for([
 
 test('compression thread: keeps a process alive only while it works', async () => {
   using folder = temporaryFolder();
-  const dist = (path: string) => JSON.stringify(new URL(`../../../${path}.js`, import.meta.url));
-  const script = `const { createNode } = await import(${dist('node/dist/index')});
-    const { compressionThread } = await import(${dist('storage/dist/compression/compression-thread')});
+  const source = (path: string) => JSON.stringify(new URL(`../../../${path}.ts`, import.meta.url));
+  const script = `const { createNode } = await import(${source('node/src/index')});
+    const { compressionThread } = await import(${source('storage/src/compression/compression-thread')});
     const node = await createNode({ dataDir: ${JSON.stringify(folder.path)} });
     const body = 'a line of a log, with some words in it\\n'.repeat(10_000);
     while (compressionThread.finished === 0) await (await fetch(node.url + '/api/ingest/p', { method: 'POST', body })).text();

@@ -9,9 +9,9 @@ import { frame, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { checkedJson } from '../../src/data-dir/checked-json.js';
-import { OLDEST_FORMAT, STORE_FORMAT } from '../../src/data-dir/meta-file.js';
-import { LmdbStore } from '../../src/store/lmdb-store.js';
+import { checkedJson } from '../../src/data-dir/checked-json.ts';
+import { OLDEST_FORMAT, STORE_FORMAT } from '../../src/data-dir/meta-file.ts';
+import { LmdbStore } from '../../src/store/lmdb-store.ts';
 
 test('data directory: a wrong node ID, an unsupported format or missing metadata is refused without changes, and the lock is released', async () => {
   using folder = temporaryFolder();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { SideFile } from '../../src/data-dir/side-file.js';
+import { SideFile } from '../../src/data-dir/side-file.ts';
 
 test('side file: a full disk, a stalled write and corruption are reported, and throw nothing', async () => {
   using folder = temporaryFolder();

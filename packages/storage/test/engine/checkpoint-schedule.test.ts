@@ -2,7 +2,7 @@ import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Checkpointer, checkpointIntervalMs } from '../../src/engine/maintenance/checkpointer.js';
+import { Checkpointer, checkpointIntervalMs } from '../../src/engine/maintenance/checkpointer.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

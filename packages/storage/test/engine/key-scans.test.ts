@@ -3,8 +3,8 @@ import { type KeyScanPage, keyRangeOf, LIMITS, type RecordKey, RUN_BITS, type St
 import { BlockDisk } from '@mendlog/test-support/block-store';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { type KeyRun, RunCache } from '../../src/engine/index/run-cache.js';
-import { SCANNED_ROWS_MAX } from '../../src/engine/reads/key-scans.js';
+import { type KeyRun, RunCache } from '../../src/engine/index/run-cache.ts';
+import { SCANNED_ROWS_MAX } from '../../src/engine/reads/key-scans.ts';
 
 const keyOf = (n: number) => `k${String(n).padStart(6, '0')}`;
 const tombstonesOf = (from: number, to: number) =>

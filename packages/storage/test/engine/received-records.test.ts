@@ -11,7 +11,7 @@ import { joined, lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { encodeCommand, NO_CHANGE } from '../../src/engine/journal/commands.js';
+import { encodeCommand, NO_CHANGE } from '../../src/engine/journal/commands.ts';
 
 const framesOf = (from: number, to: number) => counters(from, to).map((n) => lineFrame(n));
 const storedIn = ({ store }: TestStore, partition: string) =>

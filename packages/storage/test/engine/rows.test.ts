@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Database } from '../../src/engine/ports/database.js';
-import { BYTES_FORMAT, TEXT_KEYS } from '../../src/engine/tables/row-format.js';
-import { Rows } from '../../src/engine/tables/rows.js';
-import { TABLES } from '../../src/engine/tables/schema.js';
-import { Tables } from '../../src/engine/tables/tables.js';
+import type { Database } from '../../src/engine/ports/database.ts';
+import { BYTES_FORMAT, TEXT_KEYS } from '../../src/engine/tables/row-format.ts';
+import { Rows } from '../../src/engine/tables/rows.ts';
+import { TABLES } from '../../src/engine/tables/schema.ts';
+import { Tables } from '../../src/engine/tables/tables.ts';
 
 /** Returns the rows of a database that lists these keys, in this order. */
 function rowsOver(stored: string[]) {

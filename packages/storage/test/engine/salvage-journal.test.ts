@@ -9,7 +9,7 @@ import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { salvageStore } from '../../src/salvage/salvage-store.js';
+import { salvageStore } from '../../src/salvage/salvage-store.ts';
 
 const put = (n: number, key: string) => frameOf(n, 'value', { key });
 const append = (n: number, attempt: number) => frameOf(n, '', { append: { id: appendIdOf(1), attempt } });

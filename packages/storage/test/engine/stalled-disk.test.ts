@@ -4,8 +4,8 @@ import { codeOf } from '@mendlog/core';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { SystemFiles } from '../../src/engine/system/system-files.js';
-import { fillDiskWhere } from '../support/full-disk.js';
+import { SystemFiles } from '../../src/engine/system/system-files.ts';
+import { fillDiskWhere } from '../support/full-disk.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

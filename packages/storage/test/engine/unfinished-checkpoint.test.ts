@@ -8,10 +8,10 @@ import { segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { DiskReserve } from '../../src/engine/maintenance/disk-reserve.js';
-import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
-import { Environment } from '../../src/lmdb/environment.js';
-import { fillDiskWhere } from '../support/full-disk.js';
+import { DiskReserve } from '../../src/engine/maintenance/disk-reserve.ts';
+import { LmdbDatabase } from '../../src/engine/system/lmdb-database.ts';
+import { Environment } from '../../src/lmdb/environment.ts';
+import { fillDiskWhere } from '../support/full-disk.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

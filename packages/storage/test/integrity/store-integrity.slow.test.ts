@@ -9,10 +9,10 @@ import { EVERYTHING, expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
-import { openLmdb } from '../../src/lmdb/open-lmdb.js';
-import { RowChecksum } from '../../src/lmdb/row-checksum.js';
-import { openStore } from '../../src/open-store.js';
-import { LmdbStore } from '../../src/store/lmdb-store.js';
+import { openLmdb } from '../../src/lmdb/open-lmdb.ts';
+import { RowChecksum } from '../../src/lmdb/row-checksum.ts';
+import { openStore } from '../../src/open-store.ts';
+import { LmdbStore } from '../../src/store/lmdb-store.ts';
 
 const keyed = (counter: number, key: string, value = `${key} at ${counter}`) =>
   encodeFrame({ version: version(counter), timeMs: 1, value: Buffer.from(value), key });

@@ -14,8 +14,8 @@ import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/tem
 import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ensureMeta } from '../../src/data-dir/meta-file.js';
-import { openStore } from '../../src/open-store.js';
+import { ensureMeta } from '../../src/data-dir/meta-file.ts';
+import { openStore } from '../../src/open-store.ts';
 
 const CHANGES = scaled(6);
 /** LMDB uses the machine's page size, which is 16 KiB on Apple silicon. */

@@ -1,20 +1,20 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import { DiskSpace } from '../../src/lmdb/disk-space.js';
+import { DiskSpace } from '../../src/lmdb/disk-space.ts';
 
 const KIB = 1024;
 const GIB = 1024 ** 3;
 const disk = vi.hoisted(() => ({ free: 0 }));
 /** The size of LMDB's file, which uses up free disk space as it grows. */
 const file = vi.hoisted(() => ({ end: 0, room: 0 }));
-vi.mock('../../src/lmdb/preallocate.js', () => ({
+vi.mock('../../src/lmdb/preallocate.ts', () => ({
   allocate: (_path: string, at: number, bytes: number) => {
     const more = at + bytes - file.end - file.room;
     disk.free -= more;
     file.room += more;
   },
 }));
-vi.mock('../../src/system/store-error.js', async (load) => ({
-  ...(await load<typeof import('../../src/system/store-error.js')>()),
+vi.mock('../../src/system/store-error.ts', async (load) => ({
+  ...(await load<typeof import('../../src/system/store-error.ts')>()),
   freeBytes: () => {
     return disk.free;
   },

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { Environment } from '../../src/lmdb/environment.js';
+import { Environment } from '../../src/lmdb/environment.ts';
 
 test('environment: a commit in progress during close is persisted', async () => {
   using folder = temporaryFolder();
@@ -31,7 +31,7 @@ test('environment: a commit in progress during close is persisted', async () => 
 
 test('environment: a worker thread can end in the middle of a commit', () => {
   using folder = temporaryFolder();
-  const module = new URL('../../dist/lmdb/environment.js', import.meta.url);
+  const module = new URL('../../src/lmdb/environment.ts', import.meta.url);
   const worker = `import(${JSON.stringify(module)}).then(({ Environment }) => {
     const environment = new Environment(${JSON.stringify(folder.path)}, { touch() {} });
     const table = environment.table({ name: 'numbers' });

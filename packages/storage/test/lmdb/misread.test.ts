@@ -1,7 +1,7 @@
 import { writeLines } from '@mendlog/test-support/log-lines';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { Table } from '../../src/lmdb/table.js';
+import { Table } from '../../src/lmdb/table.ts';
 
 test('store: an intact file that LMDB misreads is refused, and not treated as corrupt', async () => {
   await using opened = new TestStore();

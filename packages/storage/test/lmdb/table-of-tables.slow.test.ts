@@ -12,7 +12,7 @@ import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { salvageStore } from '../../src/salvage/salvage-store.js';
+import { salvageStore } from '../../src/salvage/salvage-store.ts';
 
 const PARTITIONS = ['columns', 'rows', 'keyed', 'small', 'dropped', 'journal'];
 const META_BYTES = 168;

@@ -14,9 +14,9 @@ import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { positionOfCursor } from '../../src/engine/blocks/positions.js';
-import { openMigrated } from '../../src/open-store.js';
-import type { LmdbStore } from '../../src/store/lmdb-store.js';
+import { positionOfCursor } from '../../src/engine/blocks/positions.ts';
+import { openMigrated } from '../../src/open-store.ts';
+import type { LmdbStore } from '../../src/store/lmdb-store.ts';
 
 const RUNS = scaled(6);
 const NAMES = ['appends', 'puts', 'mixed'];

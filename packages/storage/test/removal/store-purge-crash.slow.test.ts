@@ -11,8 +11,8 @@ import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../src/store/lmdb-store.js';
-import { forkStore } from '../support/store-child.js';
+import type { LmdbStore } from '../../src/store/lmdb-store.ts';
+import { forkStore } from '../support/store-child.ts';
 
 const ROUNDS = scaled(12);
 const REPLAY = replay('store-purge-crash.slow.test.ts');

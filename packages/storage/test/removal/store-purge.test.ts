@@ -7,8 +7,8 @@ import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test, vi } from 'vitest';
-import { readMeta, writeMeta } from '../../src/data-dir/meta-file.js';
-import { Journal } from '../../src/engine/journal/journal.js';
+import { readMeta, writeMeta } from '../../src/data-dir/meta-file.ts';
+import { Journal } from '../../src/engine/journal/journal.ts';
 
 const PER_ENTRY = 40;
 const large = (counter: number) => frame(counter, 'x'.repeat(200));

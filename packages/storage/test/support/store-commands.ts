@@ -21,8 +21,8 @@ import {
 import type { TestStore } from '@mendlog/test-support/test-store';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import type { LmdbStore } from '../../src/store/lmdb-store.js';
-import type { Deed, Oracle } from './store-oracle.js';
+import type { LmdbStore } from '../../src/store/lmdb-store.ts';
+import type { Deed, Oracle } from './store-oracle.ts';
 
 const PARTITIONS = ['p', 'q'];
 const idOf = (last: number) => Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? last : 0));

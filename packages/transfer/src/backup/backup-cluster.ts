@@ -6,23 +6,23 @@ import type { TokenEntry } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
-import { ClusterCalls } from '../cluster/cluster-calls.js';
-import { PartitionSource } from '../cluster/partition-source.js';
-import { openStore } from '../stores/open-store.js';
-import { backupPartition } from './backup-partition.js';
-import type { Chunk } from './chunks.js';
-import { backupIdempotencyKeys, keySources } from './idempotency-keys.js';
+import { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import { openStore } from '../stores/open-store.ts';
+import { backupPartition } from './backup-partition.ts';
+import type { Chunk } from './chunks.ts';
+import { backupIdempotencyKeys, keySources } from './idempotency-keys.ts';
 import {
   type BackedUpPartition,
   type BackupSummary,
   type ClusterBackupLocation,
   summaryOf,
-} from './manifest.js';
-import { type BackupAttempt, type BackupContents, publishBackup } from './publish-backup.js';
-import { backUpReceipts, saveReceiptsOf } from './receipts.js';
-import { backupBeingRestored, RestoreMarkers } from './restore-markers.js';
-import { rulesOf } from './retention-rules.js';
-import { continues, foundersOf } from './same-cluster.js';
+} from './manifest.ts';
+import { type BackupAttempt, type BackupContents, publishBackup } from './publish-backup.ts';
+import { backUpReceipts, saveReceiptsOf } from './receipts.ts';
+import { backupBeingRestored, RestoreMarkers } from './restore-markers.ts';
+import { rulesOf } from './retention-rules.ts';
+import { continues, foundersOf } from './same-cluster.ts';
 
 export interface ClusterBackupOptions extends Omit<ClusterBackupLocation, 'from' | 'id'> {
   /** A directory or `s3://bucket/prefix`. Earlier backups there are kept, and what they hold is not sent again. */

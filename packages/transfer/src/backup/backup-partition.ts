@@ -6,9 +6,9 @@
 import type { PartitionTotals } from '@mendlog/client';
 import { DIGEST_LAYOUT, type IndexRange, rowCount } from '@mendlog/core';
 import type { Segment } from '@mendlog/node';
-import type { PartitionSource } from '../cluster/partition-source.js';
-import { CHUNK_BYTES, type Chunk, type ChunkWriter, sha256Of } from './chunks.js';
-import type { BackedUpPartition, BackedUpRange } from './manifest.js';
+import type { PartitionSource } from '../cluster/partition-source.ts';
+import { CHUNK_BYTES, type Chunk, type ChunkWriter, sha256Of } from './chunks.ts';
+import type { BackedUpPartition, BackedUpRange } from './manifest.ts';
 
 export interface PartitionBackupParts {
   readonly source: PartitionSource;

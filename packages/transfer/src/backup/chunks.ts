@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { checkFrame, MendlogError, messageOf } from '@mendlog/core';
-import type { ObjectStore } from '../stores/object-store.js';
+import type { ObjectStore } from '../stores/object-store.ts';
 
 export interface Chunk {
   readonly sha256: string;

@@ -16,13 +16,13 @@ import {
   sendingKeyOf,
   usedKeysOf,
 } from '@mendlog/core/extensions';
-import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import { loadFrames } from '../cluster/load-frames.js';
-import { PartitionSource } from '../cluster/partition-source.js';
-import { type ChunkWriter, readChunk } from './chunks.js';
-import type { BackedUpPartition, InternalChunk, Manifest } from './manifest.js';
-import type { RestoreParts } from './partition-loader.js';
-import { ErasedRecords } from './receipts.js';
+import type { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { loadFrames } from '../cluster/load-frames.ts';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import { type ChunkWriter, readChunk } from './chunks.ts';
+import type { BackedUpPartition, InternalChunk, Manifest } from './manifest.ts';
+import type { RestoreParts } from './partition-loader.ts';
+import { ErasedRecords } from './receipts.ts';
 
 interface KeyRestoreParts extends RestoreParts {
   readonly manifest: Manifest;

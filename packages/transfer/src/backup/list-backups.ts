@@ -1,8 +1,8 @@
 /** Lists the backups of a location, from their manifests and the sizes of their chunks. */
 import { checkNames, MendlogError, namesOf } from '@mendlog/core';
-import type { ObjectStore } from '../stores/object-store.js';
-import { openStore } from '../stores/open-store.js';
-import { CHUNKS } from './chunks.js';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openStore } from '../stores/open-store.ts';
+import { CHUNKS } from './chunks.ts';
 import {
   allChunksOf,
   BACKUPS,
@@ -13,7 +13,7 @@ import {
   type Manifest,
   manifestAt,
   summaryOf,
-} from './manifest.js';
+} from './manifest.ts';
 
 export type BackupListOptions = Pick<ClusterBackupLocation, 'from' | 's3' | 'signal'>;
 

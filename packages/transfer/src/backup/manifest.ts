@@ -8,9 +8,9 @@ import { gunzip, gzip } from 'node:zlib';
 import { MendlogError } from '@mendlog/core';
 import type { PartitionOptions, TokenEntry } from '@mendlog/core/cluster';
 import type { RetentionRule } from '@mendlog/core/extensions';
-import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
-import type { S3Options } from '../stores/s3-store.js';
-import { type Chunk, sha256Of } from './chunks.js';
+import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.ts';
+import type { S3Options } from '../stores/s3-store.ts';
+import { type Chunk, sha256Of } from './chunks.ts';
 
 export interface ClusterBackupLocation {
   /** A directory or `s3://bucket/prefix`. */

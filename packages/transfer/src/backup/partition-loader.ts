@@ -13,13 +13,13 @@ import {
 import { checkPartitionOptions, type PartitionOptions } from '@mendlog/core/cluster';
 import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { Loaded } from '@mendlog/node';
-import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import { batchesOf, loadFrames } from '../cluster/load-frames.js';
-import { PartitionSource } from '../cluster/partition-source.js';
-import type { ObjectStore } from '../stores/object-store.js';
-import { CHUNKS, type Chunk, readChunk } from './chunks.js';
-import { ExpiredRecords } from './expired-records.js';
-import { type BackedUpPartition, chunksOf } from './manifest.js';
+import type { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { batchesOf, loadFrames } from '../cluster/load-frames.ts';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { CHUNKS, type Chunk, readChunk } from './chunks.ts';
+import { ExpiredRecords } from './expired-records.ts';
+import { type BackedUpPartition, chunksOf } from './manifest.ts';
 
 export interface RestoreParts {
   readonly client: Client;

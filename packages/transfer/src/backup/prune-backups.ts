@@ -1,11 +1,11 @@
 /** Deletes old backups: plan, verify the newest, delete claims and manifests, and only then chunks. */
 import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
-import type { ObjectStore } from '../stores/object-store.js';
-import { openStore } from '../stores/open-store.js';
-import { CHUNKS } from './chunks.js';
-import { BACKUPS, backupIds, CLAIMS, type ClusterBackupLocation } from './manifest.js';
-import { type PrunePlan, planPrune } from './prune-plan.js';
-import { verifyChunks } from './verify-cluster-backup.js';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openStore } from '../stores/open-store.ts';
+import { CHUNKS } from './chunks.ts';
+import { BACKUPS, backupIds, CLAIMS, type ClusterBackupLocation } from './manifest.ts';
+import { type PrunePlan, planPrune } from './prune-plan.ts';
+import { verifyChunks } from './verify-cluster-backup.ts';
 
 export interface PruneOptions extends Omit<ClusterBackupLocation, 'id'> {
   /** How many complete backups to keep: at least 1. Other backups stay if they are newer than one of those. */

@@ -1,8 +1,8 @@
 /** Decides what a prune deletes. publish-backup.ts explains why a plan stays valid whatever happens afterwards. */
 import { forEachConcurrently, isForeignFile, MendlogError } from '@mendlog/core';
-import type { ObjectStore } from '../stores/object-store.js';
-import { CHUNKS, readGeneration } from './chunks.js';
-import { stateOf } from './list-backups.js';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { CHUNKS, readGeneration } from './chunks.ts';
+import { stateOf } from './list-backups.ts';
 import {
   allChunksOf,
   BACKUPS,
@@ -14,7 +14,7 @@ import {
   type Manifest,
   manifestAt,
   numberOf,
-} from './manifest.js';
+} from './manifest.ts';
 
 interface PlanOptions {
   readonly keep: number;

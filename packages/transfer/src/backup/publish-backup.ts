@@ -11,8 +11,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
-import type { ObjectStore } from '../stores/object-store.js';
-import { CHUNKS, ChunkWriter } from './chunks.js';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { CHUNKS, ChunkWriter } from './chunks.ts';
 import {
   allChunksOf,
   BACKUPS,
@@ -26,7 +26,7 @@ import {
   packManifest,
   readManifest,
   writeManifest,
-} from './manifest.js';
+} from './manifest.ts';
 
 export interface BackupAttempt {
   readonly store: ObjectStore;

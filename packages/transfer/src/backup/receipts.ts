@@ -22,13 +22,13 @@ import {
   victimOf,
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, RECEIPT_PREFIX } from '@mendlog/core/extensions';
-import type { PartitionSource } from '../cluster/partition-source.js';
-import type { ObjectStore } from '../stores/object-store.js';
-import { openStore } from '../stores/open-store.js';
-import type { S3Options } from '../stores/s3-store.js';
-import { sha256Of } from './chunks.js';
-import { backupIds } from './manifest.js';
-import type { RestoreParts } from './partition-loader.js';
+import type { PartitionSource } from '../cluster/partition-source.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openStore } from '../stores/open-store.ts';
+import type { S3Options } from '../stores/s3-store.ts';
+import { sha256Of } from './chunks.ts';
+import { backupIds } from './manifest.ts';
+import type { RestoreParts } from './partition-loader.ts';
 
 /** Where receipts are kept. */
 export interface ReceiptLocation {

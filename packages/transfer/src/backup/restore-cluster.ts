@@ -11,13 +11,13 @@
 import type { Client } from '@mendlog/client';
 import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
 import { type PartitionOptions, restoresTokens } from '@mendlog/core/cluster';
-import { ClusterCalls } from '../cluster/cluster-calls.js';
-import { PartitionSource } from '../cluster/partition-source.js';
-import type { ObjectStore } from '../stores/object-store.js';
-import { openStore } from '../stores/open-store.js';
-import { allPartitions } from './backup-cluster.js';
-import { readChunk } from './chunks.js';
-import { restoreIdempotencyKeys } from './idempotency-keys.js';
+import { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openStore } from '../stores/open-store.ts';
+import { allPartitions } from './backup-cluster.ts';
+import { readChunk } from './chunks.ts';
+import { restoreIdempotencyKeys } from './idempotency-keys.ts';
 import {
   allChunksOf,
   type BackedUpPartition,
@@ -27,12 +27,12 @@ import {
   type Manifest,
   readManifest,
   summaryOf,
-} from './manifest.js';
-import { fittedOptions, PartitionLoader } from './partition-loader.js';
-import { ErasedRecords, restoreReceipts } from './receipts.js';
-import { restoreConsumers } from './restore-consumers.js';
-import { RestoreMarkers } from './restore-markers.js';
-import { RestoredRules } from './retention-rules.js';
+} from './manifest.ts';
+import { fittedOptions, PartitionLoader } from './partition-loader.ts';
+import { ErasedRecords, restoreReceipts } from './receipts.ts';
+import { restoreConsumers } from './restore-consumers.ts';
+import { RestoreMarkers } from './restore-markers.ts';
+import { RestoredRules } from './retention-rules.ts';
 
 export interface ClusterRestoreOptions extends ClusterBackupLocation {
   /**

@@ -3,10 +3,10 @@
 import { type TailCursor, textCodec } from '@mendlog/client';
 import { forEachConcurrently, readFrame } from '@mendlog/core';
 import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/extensions';
-import { PartitionSource } from '../cluster/partition-source.js';
-import { readChunk } from './chunks.js';
-import type { BackedUpPartition, Manifest } from './manifest.js';
-import type { RestoreParts } from './partition-loader.js';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import { readChunk } from './chunks.ts';
+import type { BackedUpPartition, Manifest } from './manifest.ts';
+import type { RestoreParts } from './partition-loader.ts';
 
 interface Progress {
   readonly generation: string;

@@ -6,9 +6,9 @@ import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
-import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import { sha256Of } from './chunks.js';
-import type { Manifest } from './manifest.js';
+import type { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { sha256Of } from './chunks.ts';
+import type { Manifest } from './manifest.ts';
 
 const UNFINISHED = 'restore';
 const FINISHED = 'restored';

@@ -17,13 +17,13 @@ import {
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Described } from '@mendlog/node';
-import { ClusterCalls } from '../cluster/cluster-calls.js';
-import { ClusterTarget } from '../cluster/cluster-target.js';
-import { batchesOf } from '../cluster/load-frames.js';
-import { PartitionSource } from '../cluster/partition-source.js';
-import { SourceErasures } from '../offline/source-erasures.js';
-import { openStore } from '../stores/open-store.js';
-import { readChunk } from './chunks.js';
+import { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { ClusterTarget } from '../cluster/cluster-target.ts';
+import { batchesOf } from '../cluster/load-frames.ts';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import { SourceErasures } from '../offline/source-erasures.ts';
+import { openStore } from '../stores/open-store.ts';
+import { readChunk } from './chunks.ts';
 import {
   BACKUPS,
   type BackedUpPartition,
@@ -34,13 +34,13 @@ import {
   manifestAt,
   readManifest,
   summaryOf,
-} from './manifest.js';
-import { fittedOptions, PartitionLoader, type RestoreParts } from './partition-loader.js';
-import { ErasedRecords } from './receipts.js';
-import type { ClusterRestoreOptions } from './restore-cluster.js';
-import { restoreConsumers } from './restore-consumers.js';
-import { backupBeingRestored, partitionMarker } from './restore-markers.js';
-import { rulesOf } from './retention-rules.js';
+} from './manifest.ts';
+import { fittedOptions, PartitionLoader, type RestoreParts } from './partition-loader.ts';
+import { ErasedRecords } from './receipts.ts';
+import type { ClusterRestoreOptions } from './restore-cluster.ts';
+import { restoreConsumers } from './restore-consumers.ts';
+import { backupBeingRestored, partitionMarker } from './restore-markers.ts';
+import { rulesOf } from './retention-rules.ts';
 
 export interface PartitionRestoreOptions extends Omit<ClusterRestoreOptions, 'tokens'> {
   /** The name of the partition in the backup. */

@@ -1,9 +1,9 @@
 /** Reads a cluster's retention rules, and restores those of a backup. */
 import { MendlogError } from '@mendlog/core';
 import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
-import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import type { Manifest } from './manifest.js';
-import type { RestoreParts } from './partition-loader.js';
+import type { ClusterCalls } from '../cluster/cluster-calls.ts';
+import type { Manifest } from './manifest.ts';
+import type { RestoreParts } from './partition-loader.ts';
 
 export async function rulesOf(calls: ClusterCalls): Promise<readonly RetentionRule[]> {
   return (await calls.call('', (call) => call.retention.list.query(undefined))).rules;

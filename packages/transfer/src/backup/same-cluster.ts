@@ -1,12 +1,12 @@
 /** Decides whether a cluster may continue the backups of a location. */
 
 import { type LogRecord, readFrame } from '@mendlog/core';
-import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import { PartitionSource } from '../cluster/partition-source.js';
-import type { ObjectStore } from '../stores/object-store.js';
-import { readChunk } from './chunks.js';
-import { backupIds, type Manifest, readManifest } from './manifest.js';
-import type { RestoreMarkers } from './restore-markers.js';
+import type { ClusterCalls } from '../cluster/cluster-calls.ts';
+import { PartitionSource } from '../cluster/partition-source.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { readChunk } from './chunks.ts';
+import { backupIds, type Manifest, readManifest } from './manifest.ts';
+import type { RestoreMarkers } from './restore-markers.ts';
 
 interface Compared {
   readonly calls: ClusterCalls;

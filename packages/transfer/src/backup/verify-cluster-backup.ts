@@ -1,8 +1,8 @@
 /** Verifies a backup of a cluster, without a cluster. */
 import { checkNames, forEachConcurrently, namesOf } from '@mendlog/core';
-import type { ObjectStore } from '../stores/object-store.js';
-import { openStore } from '../stores/open-store.js';
-import { readChunk } from './chunks.js';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openStore } from '../stores/open-store.ts';
+import { readChunk } from './chunks.ts';
 import {
   type BackupSummary,
   type ClusterBackupLocation,
@@ -10,8 +10,8 @@ import {
   type Manifest,
   readManifest,
   summaryOf,
-} from './manifest.js';
-import { ErasedRecords } from './receipts.js';
+} from './manifest.ts';
+import { ErasedRecords } from './receipts.ts';
 
 const PARALLEL_CHUNKS = 3;
 

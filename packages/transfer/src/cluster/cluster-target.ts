@@ -24,12 +24,12 @@ import {
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, importedUntilKey, type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Segment } from '@mendlog/node';
-import { ExpiredRecords } from '../backup/expired-records.js';
-import type { ImportOptions, ImportTarget } from '../offline/import-lines.js';
-import { lacksOptions, type ReadingOptions } from '../offline/reading-options.js';
-import { ClusterCalls } from './cluster-calls.js';
-import { batchesOf, loadFrames } from './load-frames.js';
-import { PartitionSource } from './partition-source.js';
+import { ExpiredRecords } from '../backup/expired-records.ts';
+import type { ImportOptions, ImportTarget } from '../offline/import-lines.ts';
+import { lacksOptions, type ReadingOptions } from '../offline/reading-options.ts';
+import { ClusterCalls } from './cluster-calls.ts';
+import { batchesOf, loadFrames } from './load-frames.ts';
+import { PartitionSource } from './partition-source.ts';
 
 /** An upper bound on the time to store one batch, including all its retries. */
 const BATCH_MS_MAX = 300_000;

@@ -12,16 +12,16 @@ import {
   YieldedKeys,
 } from '@mendlog/core';
 import type { Chunks } from '@mendlog/node/decoded-input';
-import { endLine, headerLine, recordLine } from '../offline/export-format.js';
+import { endLine, headerLine, recordLine } from '../offline/export-format.ts';
 import {
   IMPORT_OPTIONS,
   type ImportOptions,
   type ImportResult,
   importLines,
-} from '../offline/import-lines.js';
-import { ClusterCalls } from './cluster-calls.js';
-import { ClusterTarget } from './cluster-target.js';
-import { PartitionSource } from './partition-source.js';
+} from '../offline/import-lines.ts';
+import { ClusterCalls } from './cluster-calls.ts';
+import { ClusterTarget } from './cluster-target.ts';
+import { PartitionSource } from './partition-source.ts';
 
 interface Cancellable {
   /** Aborts the operation. */

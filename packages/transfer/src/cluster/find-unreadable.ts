@@ -1,8 +1,8 @@
 /** Finds the records of a partition that are corrupt on every replica. */
 import type { Client } from '@mendlog/client';
 import { checkNames, formatVersion, MendlogError, namesOf } from '@mendlog/core';
-import { ClusterCalls } from './cluster-calls.js';
-import { PartitionSource } from './partition-source.js';
+import { ClusterCalls } from './cluster-calls.ts';
+import { PartitionSource } from './partition-source.ts';
 
 /** The records of a partition of which no replica has an intact copy. */
 export interface UnreadableRecords {

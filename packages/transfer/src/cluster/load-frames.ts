@@ -1,6 +1,6 @@
 /** Stores frames in a running cluster under their own versions. */
 import { encodeItems, LIMITS, type Loaded, NOTHING_LOADED, sumOfLoads } from '@mendlog/core';
-import type { ClusterCalls } from './cluster-calls.js';
+import type { ClusterCalls } from './cluster-calls.ts';
 
 const REQUEST_BYTES = 1024 * 1024;
 

@@ -23,7 +23,7 @@ import {
   versionAfter,
 } from '@mendlog/core';
 import type { Described, NodeCalls, Segments } from '@mendlog/node';
-import type { ClusterCalls } from './cluster-calls.js';
+import type { ClusterCalls } from './cluster-calls.ts';
 
 const NAMED_KEYS_MAX = 10;
 

@@ -7,7 +7,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { checkFrame, encodeFrame, MendlogError, parseRecordId } from '@mendlog/core';
-import type { SinkRecord } from './sink.js';
+import type { SinkRecord } from './sink.ts';
 
 export const ARCHIVE_SUFFIX = '.ndjson.gz';
 

@@ -3,10 +3,10 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { chunksOf } from '@mendlog/core';
-import { sha256Of } from '../backup/chunks.js';
-import type { ObjectStore } from '../stores/object-store.js';
-import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.js';
-import type { Sink, SinkRecord } from './sink.js';
+import { sha256Of } from '../backup/chunks.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.ts';
+import type { Sink, SinkRecord } from './sink.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 /** Records are encoded in pieces of this many, so that their lines need not all be in memory at once. */

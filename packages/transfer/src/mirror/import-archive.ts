@@ -12,20 +12,20 @@ import {
   readFrame,
 } from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
-import { ClusterTarget } from '../cluster/cluster-target.js';
+import { ClusterTarget } from '../cluster/cluster-target.ts';
 import {
   expectComplete,
   IMPORT_OPTIONS,
   type ImportOptions,
   type ImportResult,
-} from '../offline/import-lines.js';
-import { SourceErasures } from '../offline/source-erasures.js';
-import { DirectoryStore } from '../stores/directory-store.js';
-import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
-import { openStore } from '../stores/open-store.js';
-import type { S3Options } from '../stores/s3-store.js';
-import { frameOfLine, isArchiveFile, partitionOfPath } from './archive-format.js';
-import { ArchivedKeys } from './archived-keys.js';
+} from '../offline/import-lines.ts';
+import { SourceErasures } from '../offline/source-erasures.ts';
+import { DirectoryStore } from '../stores/directory-store.ts';
+import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.ts';
+import { openStore } from '../stores/open-store.ts';
+import type { S3Options } from '../stores/s3-store.ts';
+import { frameOfLine, isArchiveFile, partitionOfPath } from './archive-format.ts';
+import { ArchivedKeys } from './archived-keys.ts';
 
 export interface ArchiveImportOptions extends ImportOptions {
   /** One partition or one day of it, such as `s3://bucket/prefix/partition=api/date=2026-11-24`, or a copy on disk. */

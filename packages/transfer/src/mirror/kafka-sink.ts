@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type * as Kafka from '@platformatic/kafka';
-import { optionalPackage } from '../optional-package.js';
-import { neverAccepted, type Sink, type SinkRecord } from './sink.js';
+import { optionalPackage } from '../optional-package.ts';
+import { neverAccepted, type Sink, type SinkRecord } from './sink.ts';
 
 export interface KafkaOptions {
   /** Enables TLS. `true` trusts the machine's CAs and those in NODE_EXTRA_CA_CERTS. */

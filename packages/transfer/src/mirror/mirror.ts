@@ -4,11 +4,11 @@ import { bytesCodec, type Client, type LostRecord, type TailGap } from '@mendlog
 import { checkedPatterns, poolOf } from '@mendlog/client/internal';
 import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/extensions';
-import { sha256Of } from '../backup/chunks.js';
-import { endpointOf, S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.js';
-import { ArchiveSink } from './archive-sink.js';
-import { type KafkaOptions, KafkaSink } from './kafka-sink.js';
-import { isNeverAccepted, type Sink, type SinkRecord } from './sink.js';
+import { sha256Of } from '../backup/chunks.ts';
+import { endpointOf, S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.ts';
+import { ArchiveSink } from './archive-sink.ts';
+import { type KafkaOptions, KafkaSink } from './kafka-sink.ts';
+import { isNeverAccepted, type Sink, type SinkRecord } from './sink.ts';
 
 export interface MirrorOptions {
   /** `kafka://host:port[,host:port...]/topic` or `s3://bucket/prefix`. */

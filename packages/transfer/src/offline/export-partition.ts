@@ -2,9 +2,9 @@
 
 import { checkNames, MendlogError, namesOf, withoutErasers } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { endLine, headerLine, recordLine } from './export-format.js';
-import { hasOtherNodes, type MemberStore, nodesOf } from './other-nodes.js';
-import { recordPages } from './record-pages.js';
+import { endLine, headerLine, recordLine } from './export-format.ts';
+import { hasOtherNodes, type MemberStore, nodesOf } from './other-nodes.ts';
+import { recordPages } from './record-pages.ts';
 
 export interface ExportOptions {
   /** Exports the store's copy although it belongs to a cluster, whose other nodes may have later writes and deletes. */

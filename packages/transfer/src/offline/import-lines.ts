@@ -1,10 +1,10 @@
 /** Reads an exported partition, and hands its records to a target in batches. */
 import { checkPartitionName, type ErasedRecord, LIMITS, MendlogError } from '@mendlog/core';
 import { type Chunks, decodedInput } from '@mendlog/node/decoded-input';
-import { readHeader, readLine } from './export-format.js';
-import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
-import { type ReadingOptions, readingOptionsOf } from './reading-options.js';
-import { SourceErasures, type SourceReader } from './source-erasures.js';
+import { readHeader, readLine } from './export-format.ts';
+import { malformed, type NumberedLine, numberedLines } from './line-splitter.ts';
+import { type ReadingOptions, readingOptionsOf } from './reading-options.ts';
+import { SourceErasures, type SourceReader } from './source-erasures.ts';
 
 export interface ImportOptions {
   /** The partition that the export must contain. */

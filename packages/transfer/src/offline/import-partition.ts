@@ -15,18 +15,18 @@ import {
 import { updatedEntry } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, expectNotBallots, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
 import type { Chunks } from '@mendlog/node/decoded-input';
-import { ExpiredRecords } from '../backup/expired-records.js';
-import { ImportConflictResolver } from './import-conflicts.js';
+import { ExpiredRecords } from '../backup/expired-records.ts';
+import { ImportConflictResolver } from './import-conflicts.ts';
 import {
   IMPORT_OPTIONS,
   type ImportOptions,
   type ImportResult,
   type ImportTarget,
   importLines,
-} from './import-lines.js';
-import { hasOtherNodes, type MemberStore } from './other-nodes.js';
-import { lacksOptions, type ReadingOptions } from './reading-options.js';
-import { recordPages } from './record-pages.js';
+} from './import-lines.ts';
+import { hasOtherNodes, type MemberStore } from './other-nodes.ts';
+import { lacksOptions, type ReadingOptions } from './reading-options.ts';
+import { recordPages } from './record-pages.ts';
 
 /**
  * A store to import into. If it has a cluster layout, the import checks it for other nodes, which may hold newer values

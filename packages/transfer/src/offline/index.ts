@@ -5,8 +5,8 @@ export type {
   BackupOptions,
   BackupProgress,
 } from '@mendlog/storage/backup';
-export { type ExportOptions, exportPartition } from './export-partition.js';
-export type { ImportOptions, ImportResult } from './import-lines.js';
-export { importPartition } from './import-partition.js';
-export { type Restored, type RestoreOptions, restoreBackup } from './restore-backup.js';
-export { type VerifyOptions, type VerifyProgress, verifyBackup } from './verify-backup.js';
+export { type ExportOptions, exportPartition } from './export-partition.ts';
+export type { ImportOptions, ImportResult } from './import-lines.ts';
+export { importPartition } from './import-partition.ts';
+export { type Restored, type RestoreOptions, restoreBackup } from './restore-backup.ts';
+export { type VerifyOptions, type VerifyProgress, verifyBackup } from './verify-backup.ts';

@@ -6,7 +6,7 @@ import { checkNodeId } from '@mendlog/node/config';
 import { type BackupManifest, checkFiles, type FileWork, TargetDirectory } from '@mendlog/storage/backup';
 import { lockDataDir, peekTokens, type StoredTokens } from '@mendlog/storage/data-dir';
 import { dataDirError } from '@mendlog/storage/files';
-import { copyBackup } from './copy-backup.js';
+import { copyBackup } from './copy-backup.ts';
 
 export interface RestoreOptions extends FileWork {
   /** The backup directory. It is never modified. */

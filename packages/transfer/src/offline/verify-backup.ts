@@ -25,8 +25,8 @@ import { checkSecret, peekMeta } from '@mendlog/storage/data-dir';
 import { dataDirError } from '@mendlog/storage/files';
 import { unsealSecret } from '@mendlog/storage/formats';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { copyBackup } from './copy-backup.js';
-import { recordPages } from './record-pages.js';
+import { copyBackup } from './copy-backup.ts';
+import { recordPages } from './record-pages.ts';
 
 /** Maximum number of faults listed in an error. */
 const FAULTS_MAX = 100;

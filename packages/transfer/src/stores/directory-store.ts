@@ -4,7 +4,7 @@ import { mkdir, open, readdir, readFile, rename, rm, stat, unlink } from 'node:f
 import { dirname, join, resolve } from 'node:path';
 import { codeOf, isForeignFile, MendlogError, messageOf } from '@mendlog/core';
 import { flushToDisk } from '@mendlog/storage/files';
-import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
+import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.ts';
 
 const PARTIAL = '.partial';
 

@@ -1,7 +1,7 @@
 import { checkNames, MendlogError } from '@mendlog/core';
-import { DirectoryStore } from './directory-store.js';
-import type { ObjectStore } from './object-store.js';
-import { S3_NAMES, type S3Options, S3Store } from './s3-store.js';
+import { DirectoryStore } from './directory-store.ts';
+import type { ObjectStore } from './object-store.ts';
+import { S3_NAMES, type S3Options, S3Store } from './s3-store.ts';
 
 /** Matches locations that look like URLs, so that a mistyped one such as `s3:/bucket` is not used as a directory. */
 const ADDRESS = /^(s3:|[a-z][a-z0-9+]+:\/)/i;

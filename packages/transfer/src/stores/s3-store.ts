@@ -2,9 +2,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type * as Sdk from '@aws-sdk/client-s3';
 import { type Backoff, backoffMs, codeOf, MendlogError, messageOf, namesOf } from '@mendlog/core';
-import { optionalPackage } from '../optional-package.js';
-import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
-import { compatibleRegion } from './s3-region.js';
+import { optionalPackage } from '../optional-package.ts';
+import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.ts';
+import { compatibleRegion } from './s3-region.ts';
 
 /** Overrides the standard AWS environment variables and files. */
 export interface S3Options {

@@ -10,7 +10,7 @@
  * Any other frame is a whole message of the call lane. Messages are MessagePack arrays, which begin with none of these.
  */
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import type { Lane } from '../socket.js';
+import type { Lane } from '../socket.ts';
 
 export type StreamLane = Exclude<Lane, 'control'>;
 

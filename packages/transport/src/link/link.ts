@@ -10,8 +10,8 @@
  * The queues have no limit of their own: the calling side bounds them by its in-flight limits (connection-limits.ts),
  * and the serving side by checking `bufferedBytes`.
  */
-import type { Clock } from '../runtime.js';
-import type { Lane, MessageSocket } from '../socket.js';
+import type { Clock } from '../runtime.ts';
+import type { Lane, MessageSocket } from '../socket.ts';
 import {
   CHUNK_BYTES_MAX,
   chunkFrame,
@@ -21,9 +21,9 @@ import {
   MARK_FRAME,
   RECEIPT_FRAME,
   type StreamLane,
-} from './frames.js';
-import { LaneReader, LaneWriter } from './lane-stream.js';
-import { SendWindow } from './send-window.js';
+} from './frames.ts';
+import { LaneReader, LaneWriter } from './lane-stream.ts';
+import { SendWindow } from './send-window.ts';
 
 /** The rate (200 Mbit/s) from which calls are never compressed, as that would take about as long as it saves. */
 const FAST_BYTES_PER_MS = 25_000;

@@ -3,9 +3,9 @@
  * fragmented to remember as runs (delivered-runs.ts). The other replica lists its next records in arrival order, and
  * the serving replica reports how many of them it had received up to the cursor.
  */
-import type { TailCursor, TailPlace } from './tail-cursor.js';
-import type { TailNode } from './tail-nodes.js';
-import type { TailReplicas } from './tail-replicas.js';
+import type { TailCursor, TailPlace } from './tail-cursor.ts';
+import type { TailNode } from './tail-nodes.ts';
+import type { TailReplicas } from './tail-replicas.ts';
 
 const PAGES_MAX = 64;
 

@@ -6,9 +6,9 @@
  * The bounds are a round trip apart. Between them, the counters that the caller had seen exclude its own earlier writes.
  */
 import { frameCounter, frameTimeMs } from '@mendlog/core';
-import { contains, hasReached } from './replica-comparison.js';
-import type { TailPlace } from './tail-cursor.js';
-import type { TailEnd } from './tail-messages.js';
+import { contains, hasReached } from './replica-comparison.ts';
+import type { TailPlace } from './tail-cursor.ts';
+import type { TailEnd } from './tail-messages.ts';
 
 export interface TailCall {
   /** The monotonic time of the call. */

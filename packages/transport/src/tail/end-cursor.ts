@@ -3,11 +3,11 @@
  * the records that it lacks will arrive after that position.
  */
 import { MendlogError } from '@mendlog/core';
-import { contains, hasCurrentMajority } from './replica-comparison.js';
-import { type TailCursor, TailCursorTracker } from './tail-cursor.js';
-import type { TailEnd } from './tail-messages.js';
-import type { TailNodes } from './tail-nodes.js';
-import { TailReplicas } from './tail-replicas.js';
+import { contains, hasCurrentMajority } from './replica-comparison.ts';
+import { type TailCursor, TailCursorTracker } from './tail-cursor.ts';
+import type { TailEnd } from './tail-messages.ts';
+import type { TailNodes } from './tail-nodes.ts';
+import { TailReplicas } from './tail-replicas.ts';
 
 /** How long to wait for the replicas to agree. This is longer than it takes to detect and repair a difference. */
 const PATIENCE_MS = 4000;

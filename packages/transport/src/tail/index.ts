@@ -1,12 +1,12 @@
 /** Follows a partition across its replicas. The client and the tRPC subscription share it. */
 
 export type { LostRecord, TailGap } from '@mendlog/core';
-export { hasVersion, type VersionRun, withVersion } from './delivered-runs.js';
-export { endCursor } from './end-cursor.js';
-export { hasReached } from './replica-comparison.js';
-export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.js';
-export { Tail, type TailedFrame, type TailSettings } from './tail-failover.js';
-export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
+export { hasVersion, type VersionRun, withVersion } from './delivered-runs.ts';
+export { endCursor } from './end-cursor.ts';
+export { hasReached } from './replica-comparison.ts';
+export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.ts';
+export { Tail, type TailedFrame, type TailSettings } from './tail-failover.ts';
+export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.ts';
 export {
   type TailCalls,
   type TailNode,
@@ -14,6 +14,6 @@ export {
   type TailWatch,
   tailCallsOf,
   type WatchedTail,
-} from './tail-nodes.js';
-export { isTransient } from './tail-replicas.js';
-export { counterBefore, type Scan, startAtTime, type TailStart } from './time-start.js';
+} from './tail-nodes.ts';
+export { isTransient } from './tail-replicas.ts';
+export { counterBefore, type Scan, startAtTime, type TailStart } from './time-start.ts';

@@ -9,7 +9,7 @@
  */
 import type { ArrivalCursor } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { TailEnd } from './tail-messages.js';
+import type { TailEnd } from './tail-messages.ts';
 
 /** A snapshot of the other replicas' states and the tail's position, taken when the serving replica is polled. */
 export interface Question {

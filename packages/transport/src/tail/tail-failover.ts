@@ -17,17 +17,17 @@ import {
   ORIGIN_LOWEST,
   toMendlogError,
 } from '@mendlog/core';
-import { LinkedAbort, untilAborted } from '../abort-signals.js';
-import { advancePlace } from './advance-place.js';
-import { CallStart, type TailCall } from './call-start.js';
-import { areFragmented } from './delivered-runs.js';
-import { hasReached } from './replica-comparison.js';
-import { type TailCursor, TailCursorTracker, type TailPlace } from './tail-cursor.js';
-import { TailGaps } from './tail-gaps.js';
-import type { TailEnd, TailItem, TailQuery } from './tail-messages.js';
-import type { TailNode, TailNodes } from './tail-nodes.js';
-import { TailProbes } from './tail-probes.js';
-import { isTransient, TailReplicas } from './tail-replicas.js';
+import { LinkedAbort, untilAborted } from '../abort-signals.ts';
+import { advancePlace } from './advance-place.ts';
+import { CallStart, type TailCall } from './call-start.ts';
+import { areFragmented } from './delivered-runs.ts';
+import { hasReached } from './replica-comparison.ts';
+import { type TailCursor, TailCursorTracker, type TailPlace } from './tail-cursor.ts';
+import { TailGaps } from './tail-gaps.ts';
+import type { TailEnd, TailItem, TailQuery } from './tail-messages.ts';
+import type { TailNode, TailNodes } from './tail-nodes.ts';
+import { TailProbes } from './tail-probes.ts';
+import { isTransient, TailReplicas } from './tail-replicas.ts';
 
 export interface TailSettings {
   readonly from: 'now' | 'start' | TailCursor;

@@ -6,7 +6,7 @@
  */
 
 import type { TailGap } from '@mendlog/core';
-import type { TailItem } from './tail-messages.js';
+import type { TailItem } from './tail-messages.ts';
 
 export interface GapMarks {
   /** Every record up to this counter was delivered, is in a reported gap, or predates the tail. */

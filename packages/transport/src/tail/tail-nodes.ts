@@ -1,9 +1,9 @@
 /** The nodes that a tail reads from. A client reaches them by its pool, a node or gateway by its peers. */
 import type { MendlogError } from '@mendlog/core';
-import type { Query, Subscription } from '../calls.js';
-import { itemsOf } from '../items.js';
-import type { Runtime } from '../runtime.js';
-import type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
+import type { Query, Subscription } from '../calls.ts';
+import { itemsOf } from '../items.ts';
+import type { Runtime } from '../runtime.ts';
+import type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.ts';
 
 export interface TailNode {
   readonly id: string;

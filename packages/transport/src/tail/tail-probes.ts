@@ -2,14 +2,14 @@
 
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime } from '../runtime.js';
-import { type Task, tasksOf } from '../tasks/index.js';
-import { advancePlace } from './advance-place.js';
-import { areFragmented } from './delivered-runs.js';
-import { hasCurrentMajority, hasReached, ReplicaComparison } from './replica-comparison.js';
-import { lowWaterOf, type TailCursorTracker } from './tail-cursor.js';
-import type { TailNode, TailWatch, WatchedTail } from './tail-nodes.js';
-import type { TailReplicas } from './tail-replicas.js';
+import type { Runtime } from '../runtime.ts';
+import { type Task, tasksOf } from '../tasks/index.ts';
+import { advancePlace } from './advance-place.ts';
+import { areFragmented } from './delivered-runs.ts';
+import { hasCurrentMajority, hasReached, ReplicaComparison } from './replica-comparison.ts';
+import { lowWaterOf, type TailCursorTracker } from './tail-cursor.ts';
+import type { TailNode, TailWatch, WatchedTail } from './tail-nodes.ts';
+import type { TailReplicas } from './tail-replicas.ts';
 
 export interface TailProbesOptions {
   readonly runtime: Runtime;

@@ -1,8 +1,8 @@
 /** A tail's view of the replica set: its members, which are reachable, and each one's latest position. */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
-import { untilSilent } from '../abort-signals.js';
-import type { TailEnd, TailEndQuery } from './tail-messages.js';
-import type { TailNode, TailNodes } from './tail-nodes.js';
+import { untilSilent } from '../abort-signals.ts';
+import type { TailEnd, TailEndQuery } from './tail-messages.ts';
+import type { TailNode, TailNodes } from './tail-nodes.ts';
 
 type EndQuery = Omit<TailEndQuery, 'partition'>;
 

@@ -6,7 +6,7 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import type { TailSettings } from './tail-failover.js';
+import type { TailSettings } from './tail-failover.ts';
 
 /** Reads one page at QUORUM. */
 export type Scan = (

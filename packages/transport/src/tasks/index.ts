@@ -1,10 +1,10 @@
 /** The supervision of background work. */
-export type { Task } from './repeating-task.js';
-export type { FailingTask, TaskCounts } from './task-record.js';
+export type { Task } from './repeating-task.ts';
+export type { FailingTask, TaskCounts } from './task-record.ts';
 export {
   isStrictByEnvironment,
   supervise,
   type TaskSupervisor,
   tasksOf,
   UNFINISHED,
-} from './task-supervisor.js';
+} from './task-supervisor.ts';

@@ -1,5 +1,5 @@
 /** The timer of one periodic task. It skips ticks while a run is in progress, and to back off after errors. */
-import type { Runtime, Timer } from '../runtime.js';
+import type { Runtime, Timer } from '../runtime.ts';
 
 /** The longest time between two attempts, unless the task's own interval is longer. */
 const BACKOFF_MS_MAX = 4000;

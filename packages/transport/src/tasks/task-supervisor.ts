@@ -6,9 +6,9 @@
  * `tasksOf`.
  */
 import { MendlogError, messageOf } from '@mendlog/core';
-import type { Runtime } from '../runtime.js';
-import { Task } from './repeating-task.js';
-import { type FailingTask, type TaskCounts, TaskRecord } from './task-record.js';
+import type { Runtime } from '../runtime.ts';
+import { Task } from './repeating-task.ts';
+import { type FailingTask, type TaskCounts, TaskRecord } from './task-record.ts';
 
 /** The result of a run that is neither a success nor a failure, such as one step of a long scan. */
 export const UNFINISHED: unique symbol = Symbol('unfinished');

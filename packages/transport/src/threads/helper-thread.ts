@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { type Methods, ThreadCalls } from './thread-calls.js';
+import { type Methods, ThreadCalls } from './thread-calls.ts';
 
 const IDLE_MS = 60_000;
 /** A thread that has failed is started again after this long, rather than for every job. */

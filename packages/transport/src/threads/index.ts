@@ -1,3 +1,3 @@
 /** Calls between the threads of one process. */
-export { HelperThread } from './helper-thread.js';
-export { ThreadCalls } from './thread-calls.js';
+export { HelperThread } from './helper-thread.ts';
+export { ThreadCalls } from './thread-calls.ts';

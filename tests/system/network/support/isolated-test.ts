@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { startCommand } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { ROOT } from '../../../tiers.js';
+import { ROOT } from '../../../tiers.ts';
 
 const ETC_FILES = {
   hosts: '127.0.0.1 localhost\n',

@@ -8,8 +8,8 @@ import type { Health } from '@mendlog/node';
 import { type Command, MAIN, startCommand } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { NODE_IDS, type NodeId } from '@mendlog/test-support/nodes';
-import { type Host, Network } from '../../support/namespaces.js';
-import { NameServer } from './name-server.js';
+import { type Host, Network } from '../../support/namespaces.ts';
+import { NameServer } from './name-server.ts';
 
 const PORT = 8081;
 const SECRET = '6f1d0c9a4be37852'.repeat(4);

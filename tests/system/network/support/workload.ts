@@ -6,7 +6,7 @@ import { isOutcomeUnknown } from '@mendlog/core/quorum';
 import { eventually } from '@mendlog/test-support/eventually';
 import { NODE_IDS } from '@mendlog/test-support/nodes';
 import { expect } from 'vitest';
-import { partitionOf } from './networked-cluster.js';
+import { partitionOf } from './networked-cluster.ts';
 
 const PAUSE_MS = 100;
 

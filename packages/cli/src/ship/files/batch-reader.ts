@@ -2,11 +2,11 @@
  * Fills batches with records from the log files. Logs are read round-robin, and the generations of each log (its
  * contents between two rotations) in order.
  */
-import { BATCH } from '../batch-writer.js';
-import { byOrigin, type Generation } from './generation.js';
-import type { LogFile } from './log-file.js';
-import { partitionFor } from './partition-names.js';
-import { type ReadOptions, RecordReader } from './record-reader.js';
+import { BATCH } from '../batch-writer.ts';
+import { byOrigin, type Generation } from './generation.ts';
+import type { LogFile } from './log-file.ts';
+import { partitionFor } from './partition-names.ts';
+import { type ReadOptions, RecordReader } from './record-reader.ts';
 
 /** The part of a batch that goes to one partition. */
 export interface BatchPart {

@@ -2,13 +2,13 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync } from 'node:fs';
 import { codeOf, compressionOf } from '@mendlog/core';
-import { type Fingerprint, readAt, readFingerprint, SAMPLE_BYTES } from './fingerprint.js';
-import { gzipContent } from './gzip-reader.js';
-import { type ListedFile, openListed, stampOf } from './list-files.js';
-import { type FileContext, LogFile } from './log-file.js';
-import { contentEnd } from './reserved-space.js';
-import { COMPRESSED, unpacked } from './rotated-names.js';
-import type { SavedFile } from './state-directory.js';
+import { type Fingerprint, readAt, readFingerprint, SAMPLE_BYTES } from './fingerprint.ts';
+import { gzipContent } from './gzip-reader.ts';
+import { type ListedFile, openListed, stampOf } from './list-files.ts';
+import { type FileContext, LogFile } from './log-file.ts';
+import { contentEnd } from './reserved-space.ts';
+import { COMPRESSED, unpacked } from './rotated-names.ts';
+import type { SavedFile } from './state-directory.ts';
 
 export interface Candidate extends ListedFile {
   readonly file: LogFile;

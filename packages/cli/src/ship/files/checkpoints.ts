@@ -1,8 +1,8 @@
 /** Saves the file tracker's state to disk: all of it after a scan, and only the new offsets after a batch. */
-import type { BatchPart } from './batch-reader.js';
-import type { FileTracker } from './file-tracker.js';
-import type { Generation } from './generation.js';
-import type { Offsets, StateDirectory } from './state-directory.js';
+import type { BatchPart } from './batch-reader.ts';
+import type { FileTracker } from './file-tracker.ts';
+import type { Generation } from './generation.ts';
+import type { Offsets, StateDirectory } from './state-directory.ts';
 
 export class Checkpoints {
   readonly #directory: StateDirectory;

@@ -4,8 +4,8 @@
  */
 import { characterStart, encodingOf, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
 import { isBlank, type Layout, layoutOf, mayStartArray, Splitter } from '@mendlog/node/split-input';
-import { LineJoiner, type Multiline } from '../../records/line-joiner.js';
-import { SHORTEST_HOLE } from './reserved-space.js';
+import { LineJoiner, type Multiline } from '../../records/line-joiner.ts';
+import { SHORTEST_HOLE } from './reserved-space.ts';
 
 const { valueBytesMax } = LIMITS;
 

@@ -10,21 +10,21 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { counted } from '../../terminal/format-numbers.js';
-import { warn } from '../../terminal/standard-error.js';
-import { warnRarely } from '../messages.js';
-import { type Candidate, Examiner } from './candidate.js';
-import { byOrigin, Generation } from './generation.js';
-import { isShippedArchive, TIME_SLACK_MS } from './identity-rules.js';
-import { type ListedFile, Listing } from './list-files.js';
-import type { FileContext } from './log-file.js';
-import { type Matches, matchPatterns } from './match-patterns.js';
-import { OpenFiles } from './open-files.js';
-import { logName } from './partition-names.js';
-import { Recognizer } from './recognizer.js';
-import { firstWord, unpacked } from './rotated-names.js';
-import type { Position, ShipState } from './state-directory.js';
-import { Unreadable } from './unreadable.js';
+import { counted } from '../../terminal/format-numbers.ts';
+import { warn } from '../../terminal/standard-error.ts';
+import { warnRarely } from '../messages.ts';
+import { type Candidate, Examiner } from './candidate.ts';
+import { byOrigin, Generation } from './generation.ts';
+import { isShippedArchive, TIME_SLACK_MS } from './identity-rules.ts';
+import { type ListedFile, Listing } from './list-files.ts';
+import type { FileContext } from './log-file.ts';
+import { type Matches, matchPatterns } from './match-patterns.ts';
+import { OpenFiles } from './open-files.ts';
+import { logName } from './partition-names.ts';
+import { Recognizer } from './recognizer.ts';
+import { firstWord, unpacked } from './rotated-names.ts';
+import type { Position, ShipState } from './state-directory.ts';
+import { Unreadable } from './unreadable.ts';
 
 /** How many generations without a file are remembered. The limit applies separately to `absent` and `ended` ones. */
 const REMEMBERED_MAX = 1000;

@@ -1,8 +1,8 @@
 /** Finds the few generations with which a file is worth comparing, so that a scan takes linear time. */
-import type { Candidate } from './candidate.js';
-import type { Fingerprint } from './fingerprint.js';
-import type { Generation } from './generation.js';
-import { unpacked } from './rotated-names.js';
+import type { Candidate } from './candidate.ts';
+import type { Fingerprint } from './fingerprint.ts';
+import type { Generation } from './generation.ts';
+import { unpacked } from './rotated-names.ts';
 
 /**
  * The most generations indexed under one key. Thousands of logs can begin with the same bytes; beyond this number, a

@@ -4,11 +4,11 @@
  * them, or a prefix.
  */
 import { basename } from 'node:path';
-import { Holes } from './holes.js';
-import type { ListedFile } from './list-files.js';
-import { type FileContext, LogFile } from './log-file.js';
-import { logName } from './partition-names.js';
-import type { Position } from './state-directory.js';
+import { Holes } from './holes.ts';
+import type { ListedFile } from './list-files.ts';
+import { type FileContext, LogFile } from './log-file.ts';
+import { logName } from './partition-names.ts';
+import type { Position } from './state-directory.ts';
 
 /** How long a writer may take to finish with a file that was rotated or deleted. */
 export const WRITER_IDLE_MS = 5000;

@@ -1,8 +1,8 @@
 /** Reads the content of a gzipped file at ascending offsets, in bounded memory. */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip, type Gunzip } from 'node:zlib';
-import { type Fingerprint, fingerprintOf, readAt, SAMPLE_BYTES } from './fingerprint.js';
-import { characterEnd, lengthWithoutZeros } from './reserved-space.js';
+import { type Fingerprint, fingerprintOf, readAt, SAMPLE_BYTES } from './fingerprint.ts';
+import { characterEnd, lengthWithoutZeros } from './reserved-space.ts';
 
 const CHUNK_BYTES = 128 * 1024;
 

@@ -2,10 +2,10 @@
  * Tracks holes: runs of zero bytes that the shipper has read past. A logger that fills its preallocated space out of
  * order may still write there.
  */
-import { warnRarely } from '../messages.js';
-import { SAMPLE_BYTES } from './fingerprint.js';
-import type { LogFile } from './log-file.js';
-import { type Range, SHORTEST_HOLE } from './reserved-space.js';
+import { warnRarely } from '../messages.ts';
+import { SAMPLE_BYTES } from './fingerprint.ts';
+import type { LogFile } from './log-file.ts';
+import { type Range, SHORTEST_HOLE } from './reserved-space.ts';
 
 const HOLES_MAX = 256;
 /**

@@ -4,12 +4,12 @@
  * doubt, lines are shipped twice rather than lost.
  */
 import { basename, dirname } from 'node:path';
-import type { Candidate } from './candidate.js';
-import { startsLike } from './fingerprint.js';
-import type { Generation } from './generation.js';
-import type { ListedFile } from './list-files.js';
-import type { LogFile } from './log-file.js';
-import { COMPRESSED, familyOf, firstWord, unpacked } from './rotated-names.js';
+import type { Candidate } from './candidate.ts';
+import { startsLike } from './fingerprint.ts';
+import type { Generation } from './generation.ts';
+import type { ListedFile } from './list-files.ts';
+import type { LogFile } from './log-file.ts';
+import { COMPRESSED, familyOf, firstWord, unpacked } from './rotated-names.ts';
 
 /** The size from which equal content is taken to be the same lines. Less may well be written twice by coincidence. */
 const DISTINCT_BYTES = 1024;

@@ -1,11 +1,11 @@
 /** Lists the files that match the patterns, and the rotated files in the same directories. */
 import { type BigIntStats, closeSync, constants, fstatSync, lstatSync, openSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { warnRarely } from '../messages.js';
-import type { Matches } from './match-patterns.js';
-import { COMPRESSED, formerNames, unnumberedName } from './rotated-names.js';
-import type { Position } from './state-directory.js';
-import { isMissing, type Unreadable } from './unreadable.js';
+import { warnRarely } from '../messages.ts';
+import type { Matches } from './match-patterns.ts';
+import { COMPRESSED, formerNames, unnumberedName } from './rotated-names.ts';
+import type { Position } from './state-directory.ts';
+import { isMissing, type Unreadable } from './unreadable.ts';
 
 type Place = Readonly<Pick<Position, 'path' | 'origin' | 'id'>>;
 

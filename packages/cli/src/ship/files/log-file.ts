@@ -5,7 +5,7 @@
 import { closeSync, fstatSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import type { TextEncoding } from '@mendlog/core';
-import { fileEncodingOf, windowBytes } from './cut-records.js';
+import { fileEncodingOf, windowBytes } from './cut-records.ts';
 import {
   type Fingerprint,
   holds,
@@ -14,13 +14,13 @@ import {
   readFingerprint,
   SAMPLE_BYTES,
   startsLike,
-} from './fingerprint.js';
-import { GzipReader, gzipContent, gzipFingerprint } from './gzip-reader.js';
-import { type ListedFile, openListed, stampOf } from './list-files.js';
-import type { OpenFiles } from './open-files.js';
-import { contentEnd, contentEndAfter, hasContent, type Range } from './reserved-space.js';
-import type { SavedFile } from './state-directory.js';
-import type { Unreadable } from './unreadable.js';
+} from './fingerprint.ts';
+import { GzipReader, gzipContent, gzipFingerprint } from './gzip-reader.ts';
+import { type ListedFile, openListed, stampOf } from './list-files.ts';
+import type { OpenFiles } from './open-files.ts';
+import { contentEnd, contentEndAfter, hasContent, type Range } from './reserved-space.ts';
+import type { SavedFile } from './state-directory.ts';
+import type { Unreadable } from './unreadable.ts';
 
 /** How often all the preallocated space (trailing zeros) of a changing file is searched for new content. */
 const RESERVE_SEARCH_MS = 10_000;

@@ -4,9 +4,9 @@
  */
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve, sep } from 'node:path';
-import { type Entry, glob } from './glob.js';
-import { formerNames } from './rotated-names.js';
-import type { Unreadable } from './unreadable.js';
+import { type Entry, glob } from './glob.ts';
+import { formerNames } from './rotated-names.ts';
+import type { Unreadable } from './unreadable.ts';
 
 /**
  * The paths that match the patterns. Symbolic links are resolved, because a file is rotated in the directory where it

@@ -1,7 +1,7 @@
 /** Partition names that contain the name of a log or of its directory, as in app.{dir}.{name}. */
 import { basename, dirname, sep } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { unpacked } from './rotated-names.js';
+import { unpacked } from './rotated-names.ts';
 
 /** Matches a placeholder: {name} is the log's name, {dir} its directory, {dir2} the one above that, and so on. */
 export const PLACEHOLDER = /\{(?:name|dir([1-9])?)\}/g;

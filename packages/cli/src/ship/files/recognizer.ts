@@ -2,13 +2,13 @@
  * Compares the files that a scan has newly found with the known generations (a log's contents between rotations).
  * identity-rules.ts decides whether matching content means the same lines.
  */
-import { warnRarely } from '../messages.js';
-import type { Candidate } from './candidate.js';
-import { isSame } from './fingerprint.js';
-import type { Generation } from './generation.js';
-import { GenerationIndex } from './generation-index.js';
-import { isEarlyCopy, isNamedAsCopy, type LivePaths, mayBeCopy, maySucceed } from './identity-rules.js';
-import { unpacked } from './rotated-names.js';
+import { warnRarely } from '../messages.ts';
+import type { Candidate } from './candidate.ts';
+import { isSame } from './fingerprint.ts';
+import type { Generation } from './generation.ts';
+import { GenerationIndex } from './generation-index.ts';
+import { isEarlyCopy, isNamedAsCopy, type LivePaths, mayBeCopy, maySucceed } from './identity-rules.ts';
+import { unpacked } from './rotated-names.ts';
 
 export class Recognizer {
   readonly #index = new GenerationIndex();

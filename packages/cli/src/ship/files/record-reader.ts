@@ -1,11 +1,11 @@
 /** Reads the records of one generation, and decides when its last line or record is complete. */
 
 import type { Layout } from '@mendlog/node/split-input';
-import type { Multiline } from '../../records/line-joiner.js';
-import { warnRarely } from '../messages.js';
-import { type CutOptions, cutRecords } from './cut-records.js';
-import { type Generation, WRITER_IDLE_MS } from './generation.js';
-import type { LogFile } from './log-file.js';
+import type { Multiline } from '../../records/line-joiner.ts';
+import { warnRarely } from '../messages.ts';
+import { type CutOptions, cutRecords } from './cut-records.ts';
+import { type Generation, WRITER_IDLE_MS } from './generation.ts';
+import type { LogFile } from './log-file.ts';
 
 /** How long a record waits for its next line. */
 const RECORD_IDLE_MS = 1000;

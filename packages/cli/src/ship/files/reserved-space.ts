@@ -3,7 +3,7 @@
  * The content ends before those zeros.
  */
 import { encodingOf } from '@mendlog/core';
-import { readAt, SAMPLE_BYTES } from './fingerprint.js';
+import { readAt, SAMPLE_BYTES } from './fingerprint.ts';
 
 const ZEROS = Buffer.alloc(128 * 1024);
 /** The shortest run of zeros that counts as unwritten space. Text in UTF-16 can have two zero bytes in a row. */

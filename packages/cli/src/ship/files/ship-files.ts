@@ -5,18 +5,18 @@
 
 import { setTimeout as delay, setImmediate as nextIteration } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
-import { expandPath } from '../../common/expand-path.js';
-import { counted } from '../../terminal/format-numbers.js';
-import { warn } from '../../terminal/standard-error.js';
-import type { BatchWriter } from '../batch-writer.js';
-import { warnRarely } from '../messages.js';
-import { type BatchOptions, type BatchPart, BatchReader } from './batch-reader.js';
-import { Checkpoints } from './checkpoints.js';
-import { FileTracker } from './file-tracker.js';
-import { matchPatterns } from './match-patterns.js';
-import { collisionIn } from './partition-names.js';
-import { StateDirectory } from './state-directory.js';
-import { Unreadable } from './unreadable.js';
+import { expandPath } from '../../common/expand-path.ts';
+import { counted } from '../../terminal/format-numbers.ts';
+import { warn } from '../../terminal/standard-error.ts';
+import type { BatchWriter } from '../batch-writer.ts';
+import { warnRarely } from '../messages.ts';
+import { type BatchOptions, type BatchPart, BatchReader } from './batch-reader.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { FileTracker } from './file-tracker.ts';
+import { matchPatterns } from './match-patterns.ts';
+import { collisionIn } from './partition-names.ts';
+import { StateDirectory } from './state-directory.ts';
+import { Unreadable } from './unreadable.ts';
 
 export interface FileOptions extends BatchOptions {
   readonly patterns: readonly string[];

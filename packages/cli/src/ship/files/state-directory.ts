@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { LockedState } from '../../common/locked-state.js';
-import type { Fingerprint } from './fingerprint.js';
-import type { Range } from './reserved-space.js';
+import { LockedState } from '../../common/locked-state.ts';
+import type { Fingerprint } from './fingerprint.ts';
+import type { Range } from './reserved-space.ts';
 
 const FORMAT = 1;
 const RECENT_MAX = 8;

@@ -1,7 +1,7 @@
 /** Reports the files and directories that cannot be read, without stopping the shipping of the others. */
 import { codeOf } from '@mendlog/core';
-import { whyUnreadable } from '../../common/file-errors.js';
-import { warnRarely } from '../messages.js';
+import { whyUnreadable } from '../../common/file-errors.ts';
+import { warnRarely } from '../messages.ts';
 
 export class Unreadable {
   readonly paths = new Set<string>();

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
 import { asClientIssuers } from '@mendlog/node/config';
-import { expandPath } from '../../common/expand-path.js';
-import { whyUnreadable } from '../../common/file-errors.js';
+import { expandPath } from '../../common/expand-path.ts';
+import { whyUnreadable } from '../../common/file-errors.ts';
 
 export interface SyslogOptions {
   readonly syslog?: readonly string[];

@@ -5,11 +5,11 @@ import { type AddressInfo, createServer, isIPv6, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
-import { warn } from '../../terminal/standard-error.js';
-import { warnRarely } from '../messages.js';
-import { SyslogFramer, withoutTrailer } from './framing.js';
-import { type ListenAddress, urlOf } from './listen-options.js';
-import type { MessageQueue } from './message-queue.js';
+import { warn } from '../../terminal/standard-error.ts';
+import { warnRarely } from '../messages.ts';
+import { SyslogFramer, withoutTrailer } from './framing.ts';
+import { type ListenAddress, urlOf } from './listen-options.ts';
+import type { MessageQueue } from './message-queue.ts';
 
 export interface Listener {
   readonly port: number;

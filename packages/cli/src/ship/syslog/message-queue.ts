@@ -3,7 +3,7 @@
  * full, and UDP datagrams may use the rest.
  */
 import { EventEmitter } from 'node:events';
-import { BATCH } from '../batch-writer.js';
+import { BATCH } from '../batch-writer.ts';
 
 const BYTES_MAX = 32 * 1024 * 1024;
 /** The approximate memory of a message apart from its bytes. */

@@ -4,14 +4,14 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '@mendlog/node/config';
-import { untilStopped } from '../../common/signals.js';
-import { counted } from '../../terminal/format-numbers.js';
-import { warn } from '../../terminal/standard-error.js';
-import type { BatchWriter } from '../batch-writer.js';
-import { kernelDropCounter } from './kernel-drops.js';
-import { listenAddresses, type SyslogOptions, urlOf } from './listen-options.js';
-import { type Listener, listen } from './listeners.js';
-import { MessageQueue } from './message-queue.js';
+import { untilStopped } from '../../common/signals.ts';
+import { counted } from '../../terminal/format-numbers.ts';
+import { warn } from '../../terminal/standard-error.ts';
+import type { BatchWriter } from '../batch-writer.ts';
+import { kernelDropCounter } from './kernel-drops.ts';
+import { listenAddresses, type SyslogOptions, urlOf } from './listen-options.ts';
+import { type Listener, listen } from './listeners.ts';
+import { MessageQueue } from './message-queue.ts';
 
 interface SyslogReport {
   readonly isClean: boolean;

@@ -23,11 +23,11 @@
  * no trace. This is a pure state machine: the caller performs each step and passes in the responses.
  */
 
-import type { CatalogEntry, ProposedEntry } from '../../ports/stored/catalog.js';
-import { majorityOf } from '../../quorum/consistency-levels.js';
-import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
-import { haveSameContent } from './catalog-entry.js';
-import type { CatalogAcceptance, CatalogPromise } from './catalog-state.js';
+import type { CatalogEntry, ProposedEntry } from '../../ports/stored/catalog.ts';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
+import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.ts';
+import { haveSameContent } from './catalog-entry.ts';
+import type { CatalogAcceptance, CatalogPromise } from './catalog-state.ts';
 
 export type EntryContent = Pick<CatalogEntry, 'exists' | 'options' | 'floor'>;
 

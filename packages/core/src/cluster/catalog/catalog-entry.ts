@@ -11,12 +11,12 @@
  * A partition's replication factor is fixed at creation, since changing it would mean moving records.
  */
 
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { rulesText } from '../../extensions/retention/rules.js';
-import type { CatalogEntry, PartitionOptions } from '../../ports/stored/catalog.js';
-import { responsesNeeded } from '../../quorum/consistency-levels.js';
-import { compareVersions, formatVersion, VERSION_LOWEST } from '../../record/version.js';
-import { logFormatText } from './log-format.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { rulesText } from '../../extensions/retention/rules.ts';
+import type { CatalogEntry, PartitionOptions } from '../../ports/stored/catalog.ts';
+import { responsesNeeded } from '../../quorum/consistency-levels.ts';
+import { compareVersions, formatVersion, VERSION_LOWEST } from '../../record/version.ts';
+import { logFormatText } from './log-format.ts';
 
 /** Merges two nodes' entries for a partition. Both nodes get the same result. */
 export function mergeEntries(a: CatalogEntry, b: CatalogEntry): CatalogEntry {

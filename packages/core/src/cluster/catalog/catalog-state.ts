@@ -13,19 +13,19 @@
  * Dropped partitions are eventually forgotten (`seal`, `forget`), so the catalog does not grow forever.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
+import { LIMITS } from '../../common/limits.ts';
+import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
 import type {
   CatalogEntry,
   CatalogSlot,
   PartitionOptions,
   ProposedEntry,
-} from '../../ports/stored/catalog.js';
-import { checkCounterJump } from '../../record/counter-jump.js';
-import { placedAs } from '../../record/partition-name.js';
-import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../../record/version.js';
-import { catalogEntryText, mergeEntries } from './catalog-entry.js';
+} from '../../ports/stored/catalog.ts';
+import { checkCounterJump } from '../../record/counter-jump.ts';
+import { placedAs } from '../../record/partition-name.ts';
+import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../../record/version.ts';
+import { catalogEntryText, mergeEntries } from './catalog-entry.ts';
 
 export interface CatalogStatePorts {
   readonly kernel: DigestKernel;

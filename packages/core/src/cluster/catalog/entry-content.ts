@@ -1,9 +1,9 @@
 /** The catalog entry that results from each partition operation, and the nodes that must accept it. */
 
-import type { Store } from '../../ports/store.js';
-import type { CatalogEntry, LogFormat, PartitionOptions, Retention } from '../../ports/stored/catalog.js';
-import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../../record/version.js';
-import type { EntryContent } from './catalog-change.js';
+import type { Store } from '../../ports/store.ts';
+import type { CatalogEntry, LogFormat, PartitionOptions, Retention } from '../../ports/stored/catalog.ts';
+import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../../record/version.ts';
+import type { EntryContent } from './catalog-change.ts';
 
 /** The options that can change after a partition is created. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;

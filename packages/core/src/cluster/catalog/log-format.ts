@@ -1,5 +1,5 @@
 /** The maximum length in bytes of each field of a format. A page of the catalog must fit in one message. */
-import type { LogFormat } from '../../ports/stored/catalog.js';
+import type { LogFormat } from '../../ports/stored/catalog.ts';
 export const LOG_FORMAT_LENGTHS_MAX = {
   pattern: 500,
   timeField: 100,

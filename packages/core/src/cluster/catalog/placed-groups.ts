@@ -3,10 +3,10 @@
  * elsewhere, its placement is being decided, or the coordinator assumes a different replication factor. The retry gets
  * a higher version and goes to the current replicas.
  */
-import type { ApplyResult } from '../../ports/store.js';
-import { itemAt, type PackedGroup } from '../../protocol/packed.js';
-import { frameVersion } from '../../record/record.js';
-import type { CatalogState } from './catalog-state.js';
+import type { ApplyResult } from '../../ports/store.ts';
+import { itemAt, type PackedGroup } from '../../protocol/packed.ts';
+import { frameVersion } from '../../record/record.ts';
+import type { CatalogState } from './catalog-state.ts';
 
 export interface PlacedGroups {
   readonly taken: readonly PackedGroup[];

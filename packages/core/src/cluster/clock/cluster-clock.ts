@@ -9,8 +9,8 @@
  * With two nodes the earlier time is used, since neither clock can be proved wrong. Clock readings are passed
  * in as arguments.
  */
-import { majorityOf } from '../../quorum/consistency-levels.js';
-import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted-time.js';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
+import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted-time.ts';
 
 /** The times that a node reports to its peers, in milliseconds since the Unix epoch. */
 export interface ClockReport {

@@ -5,9 +5,9 @@
  * Each clock is stored as its origin: the time that it showed when this process's monotonic clock showed 0. An origin
  * does not go stale, so the clock of a node that is down still counts.
  */
-import { majorityOf } from '../../quorum/consistency-levels.js';
-import type { ClockReport } from './cluster-clock.js';
-import type { ClockReading } from './trusted-time.js';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
+import type { ClockReport } from './cluster-clock.ts';
+import type { ClockReading } from './trusted-time.ts';
 
 /** Clocks that are this close count as equal. */
 export const COMMON_TIME_TOLERANCE_MS = 50;

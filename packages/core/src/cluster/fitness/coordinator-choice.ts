@@ -3,10 +3,10 @@
  * depends on the conditions that the replicas report, so processes that reach the same nodes agree. Agreement is not
  * required: several coordinators at once are safe, and only slower.
  */
-import { majorityOf } from '../../quorum/consistency-levels.js';
-import type { ReplicaSet } from '../../quorum/replica-set.js';
-import { type Blame, isAtFault } from './link-blame.js';
-import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.js';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
+import type { ReplicaSet } from '../../quorum/replica-set.ts';
+import { type Blame, isAtFault } from './link-blame.ts';
+import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.ts';
 
 /** Why a node leaves coordination to the others. */
 export const ASIDE_REASONS = ['no quorum', 'disk', 'links', 'distance', 'catching up'] as const;

@@ -4,8 +4,8 @@
  * has reopened for RECONNECT_MS. For the same reason, a node that has only just been reached gets that long to reopen
  * its own links.
  */
-import { RECONNECT_MS } from './link-judge.js';
-import { linkTo, type NodeCondition } from './node-condition.js';
+import { RECONNECT_MS } from './link-judge.ts';
+import { linkTo, type NodeCondition } from './node-condition.ts';
 
 interface CutLink {
   readonly from: string;

@@ -7,7 +7,7 @@
  * The node with the most links that lose packets is `lossy`, if it has at least two. Its links go silent or down at
  * random, so nothing that happens to them counts against their other ends.
  */
-import { isBroken, type LinkCondition, type NodeCondition } from './node-condition.js';
+import { isBroken, type LinkCondition, type NodeCondition } from './node-condition.ts';
 
 export type Blame = 'cause' | 'lossy' | 'reported';
 

@@ -1,7 +1,7 @@
 /** Turns the observations of one link into its condition, which changes rarely enough to choose coordinators by. */
-import { FlapDamper } from './flap-damper.js';
-import { LossDetector } from './loss-detector.js';
-import type { LinkCondition, LinkState } from './node-condition.js';
+import { FlapDamper } from './flap-damper.ts';
+import { LossDetector } from './loss-detector.ts';
+import type { LinkCondition, LinkState } from './node-condition.ts';
 
 const ROUND_TRIPS = 7;
 /** Heartbeats sent within this interval, as after a start, count as one round-trip sample. */

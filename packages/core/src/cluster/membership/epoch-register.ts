@@ -3,8 +3,8 @@
  * 2001). Each epoch is a separate write-once register, so the set of acceptors of a register never changes.
  */
 
-import type { EpochBallots, Membership } from '../../ports/stored/membership.js';
-import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
+import type { EpochBallots, Membership } from '../../ports/stored/membership.ts';
+import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.ts';
 
 /** The state after a prepare request, or an accept request if there is a value. Undefined if it is refused. */
 export function afterBallot(

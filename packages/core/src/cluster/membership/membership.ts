@@ -12,8 +12,8 @@ import {
   MOVE_PHASES,
   type Move,
   type Roster,
-} from '../../ports/stored/membership.js';
-import { majorityOf } from '../../quorum/consistency-levels.js';
+} from '../../ports/stored/membership.ts';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
 
 export const MEMBERS_MAX = 100;
 

@@ -3,12 +3,12 @@
  * anything is copied.
  */
 
-import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import type { CatalogEntry, ConsistencyLevel, ProposedEntry } from '../../ports/stored/catalog.js';
-import type { Member, Membership, Move, Roster } from '../../ports/stored/membership.js';
-import { majorityOf, responsesNeeded } from '../../quorum/consistency-levels.js';
-import { rankedMembers } from '../placement.js';
-import { hasSamePlacement, idsOf, MEMBERS_MAX } from './membership.js';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
+import type { CatalogEntry, ConsistencyLevel, ProposedEntry } from '../../ports/stored/catalog.ts';
+import type { Member, Membership, Move, Roster } from '../../ports/stored/membership.ts';
+import { majorityOf, responsesNeeded } from '../../quorum/consistency-levels.ts';
+import { rankedMembers } from '../placement.ts';
+import { hasSamePlacement, idsOf, MEMBERS_MAX } from './membership.ts';
 
 export interface MembershipChange {
   /** Nodes that were started with `join`. */

@@ -5,8 +5,8 @@ import {
   type Grants,
   PARTITION_OPERATIONS,
   type PartitionOperation,
-} from '../../ports/stored/tokens.js';
-import { covers } from '../../record/partition-name.js';
+} from '../../ports/stored/tokens.ts';
+import { covers } from '../../record/partition-name.ts';
 
 /** Full access, as granted by the cluster secret. */
 export const ALL_GRANTS: Grants = {

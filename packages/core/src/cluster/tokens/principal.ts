@@ -1,7 +1,7 @@
 /** Names a token's holder in a way that stays the same when the token is replaced by one of the same name. */
 
-import type { TokenEntry } from '../../ports/stored/tokens.js';
-import { allowsPartition } from './grants.js';
+import type { TokenEntry } from '../../ports/stored/tokens.ts';
+import { allowsPartition } from './grants.ts';
 
 /** The name of a token that was given none. It says nothing about the holder. */
 export const UNNAMED_TOKEN = 'unnamed';

@@ -1,5 +1,5 @@
 /** A backup cannot know of later revocations, so only the operator can decide to restore its tokens. */
-import { MendlogError } from '../../errors/mendlog-error.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
 
 /** Returns whether the `count` unrevoked tokens of a backup are restored. Throws BAD_CONFIG if a choice is missing. */
 export function restoresTokens(count: number, choice: boolean | undefined): boolean {

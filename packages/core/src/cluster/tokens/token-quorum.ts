@@ -6,7 +6,7 @@
  * A node that has lost its tokens may have been part of that majority, so it does not count. If too many have,
  * as after a restore of the whole cluster, the tokens of all nodes together are all that can be known.
  */
-import { majorityOf } from '../../quorum/consistency-levels.js';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
 
 /** One node from which this process has merged tokens. */
 export interface TokenSource {

@@ -8,8 +8,8 @@
  * backup from bringing the token back, and covers the token's descendants, which are forgotten instead.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import type { TokenEntry } from '../../ports/stored/tokens.js';
+import { LIMITS } from '../../common/limits.ts';
+import type { TokenEntry } from '../../ports/stored/tokens.ts';
 
 /** A token without its large fields. */
 export type TokenStatus = Pick<TokenEntry, 'id' | 'revoked' | 'revokedMs'>;

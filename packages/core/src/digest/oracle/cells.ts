@@ -1,6 +1,6 @@
 /** The cells of a sketch in the oracle (the reference kernel): three bigints each, added modulo 2^64. */
-import { bytesView } from './bytes.js';
-import { itemHash } from './mapping.js';
+import { bytesView } from './bytes.ts';
+import { itemHash } from './mapping.ts';
 
 export interface Cell {
   /** 256 times the sum of the counters, which thus wraps at 56 bits. */

@@ -6,11 +6,11 @@
  * that the core has no dependencies.
  */
 
-import { equalBytes } from '../../common/bytes.js';
-import { type DigestKernel, INDEXED_ROW_BYTES, KEY_BYTES, ROW_BYTES, TAG_BYTES } from '../kernel.js';
-import { bytesView, checkLength, checkPacked, readU64, unitsOf } from './bytes.js';
-import { oracleSketch } from './sketch.js';
-import { createOracleTree, type OracleBlake3 } from './tree.js';
+import { equalBytes } from '../../common/bytes.ts';
+import { type DigestKernel, INDEXED_ROW_BYTES, KEY_BYTES, ROW_BYTES, TAG_BYTES } from '../kernel.ts';
+import { bytesView, checkLength, checkPacked, readU64, unitsOf } from './bytes.ts';
+import { oracleSketch } from './sketch.ts';
+import { createOracleTree, type OracleBlake3 } from './tree.ts';
 
 const INDEX_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 const EMPTY_ROW = new Uint8Array(ROW_BYTES);

@@ -1,7 +1,7 @@
 /** The oracle's sketch: adding and removing items, and peeling them out of a difference. */
 
-import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH, SKETCH_SYMBOLS_MAX, TAG_BYTES } from '../kernel.js';
-import { checkLength, checkPacked, readU64, unitsOf } from './bytes.js';
+import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH, SKETCH_SYMBOLS_MAX, TAG_BYTES } from '../kernel.ts';
+import { checkLength, checkPacked, readU64, unitsOf } from './bytes.ts';
 import {
   addCells,
   type Cell,
@@ -11,9 +11,9 @@ import {
   equalCells,
   readCell,
   writeCell,
-} from './cells.js';
-import { indexesOf, itemHash } from './mapping.js';
-import { decodeSymbols, encodeSymbols } from './symbols.js';
+} from './cells.ts';
+import { indexesOf, itemHash } from './mapping.ts';
+import { decodeSymbols, encodeSymbols } from './symbols.ts';
 
 type SketchCalls = Pick<
   DigestKernel,

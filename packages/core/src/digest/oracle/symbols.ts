@@ -6,9 +6,9 @@
  *   symbol: counters (7 bytes) | tag prefixes (8) | high half of the seals (4) | count (zigzag varint)
  */
 
-import { symbolsBytesMax } from '../kernel.js';
-import { checkLength } from './bytes.js';
-import { type Cell, countOf } from './cells.js';
+import { symbolsBytesMax } from '../kernel.ts';
+import { checkLength } from './bytes.ts';
+import { type Cell, countOf } from './cells.ts';
 
 const VERSION = 1n;
 const VARINT_BYTES_MAX = 5;

@@ -1,9 +1,9 @@
 /** The oracle's Merkle tree view: keyed hashes over rows, their diff, and inclusion paths. */
 
-import { concat, equalBytes } from '../../common/bytes.js';
-import { type DigestKernel, KEY_BYTES, ROW_BYTES } from '../kernel.js';
-import { MERKLE_DEPTH_MAX } from '../merkle-layout.js';
-import { checkLength, checkPacked, unitsOf } from './bytes.js';
+import { concat, equalBytes } from '../../common/bytes.ts';
+import { type DigestKernel, KEY_BYTES, ROW_BYTES } from '../kernel.ts';
+import { MERKLE_DEPTH_MAX } from '../merkle-layout.ts';
+import { checkLength, checkPacked, unitsOf } from './bytes.ts';
 
 /** The two keyed modes of BLAKE3, with outputs of 32 bytes. */
 export interface OracleBlake3 {

@@ -1,8 +1,8 @@
 /** The writes of `writeAll()`, and their conversion to drafts with conditions. */
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { type Draft, draftOf } from '../../record/record.js';
-import { expectedHeadOf, expectedOf, type HeadCondition, type KeyConditions } from './condition-options.js';
-import type { KeyCondition } from './conditional-write.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { type Draft, draftOf } from '../../record/record.ts';
+import { expectedHeadOf, expectedOf, type HeadCondition, type KeyConditions } from './condition-options.ts';
+import type { KeyCondition } from './conditional-write.ts';
 
 /** One write of `writeAll()`: a put, a delete or an append, with an optional condition. */
 export type AtomicWrite<Value> =

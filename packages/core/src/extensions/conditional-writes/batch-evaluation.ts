@@ -6,19 +6,19 @@
  *
  * A repeat is recognized before its conditions are judged, because its first attempt has made them false.
  */
-import { LIMITS } from '../../common/limits.js';
-import { assert } from '../../errors/assert.js';
-import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import { requestAbandoned } from '../../quorum/caller.js';
-import { headLimitRefusal } from '../../quorum/writes/head-limit.js';
-import { refusedWrite, type WriteOutcome } from '../../quorum/writes/write-request.js';
-import { stampDraft } from '../../record/record.js';
-import { formatVersion, type Version } from '../../record/version.js';
-import { idempotencyConflict, type StoredKey } from '../idempotency-keys.js';
-import type { BatchState } from './batch-state.js';
-import { isAsExpected } from './conditional-write.js';
-import type { DraftKey, KeyState, SerialRequest } from './serial-request.js';
+import { LIMITS } from '../../common/limits.ts';
+import { assert } from '../../errors/assert.ts';
+import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import { requestAbandoned } from '../../quorum/caller.ts';
+import { headLimitRefusal } from '../../quorum/writes/head-limit.ts';
+import { refusedWrite, type WriteOutcome } from '../../quorum/writes/write-request.ts';
+import { stampDraft } from '../../record/record.ts';
+import { formatVersion, type Version } from '../../record/version.ts';
+import { idempotencyConflict, type StoredKey } from '../idempotency-keys.ts';
+import type { BatchState } from './batch-state.ts';
+import { isAsExpected } from './conditional-write.ts';
+import type { DraftKey, KeyState, SerialRequest } from './serial-request.ts';
 
 type Written = Extract<WriteOutcome, { ok: true }>;
 

@@ -3,12 +3,12 @@
  *
  *   u8 format | u32 length | JSON of that length: all other fields | packed groups
  */
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { decodePacked, encodePacked, itemsOf, type PackedGroup } from '../../protocol/packed.js';
-import { frameCounter } from '../../record/record.js';
-import { keyText } from '../../record/record-key.js';
-import type { StoredKey } from '../idempotency-keys.js';
-import type { CounterOrigins } from './counter-origins.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { decodePacked, encodePacked, itemsOf, type PackedGroup } from '../../protocol/packed.ts';
+import { frameCounter } from '../../record/record.ts';
+import { keyText } from '../../record/record-key.ts';
+import type { StoredKey } from '../idempotency-keys.ts';
+import type { CounterOrigins } from './counter-origins.ts';
 
 export interface BatchState {
   /** The head before this batch. All records up to it are published. */

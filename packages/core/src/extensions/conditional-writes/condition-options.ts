@@ -1,8 +1,8 @@
 /** Checks the conditions in a write's options, and converts them for the wire. No condition is ever ignored. */
 
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { isSerialPartition } from '../../record/partition-name.js';
-import { checkExpectedVersion, expectSerialPartition, type KeyCondition } from './conditional-write.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { isSerialPartition } from '../../record/partition-name.ts';
+import { checkExpectedVersion, expectSerialPartition, type KeyCondition } from './conditional-write.ts';
 
 /**
  * A condition on the key of a put or delete, in a partition whose name ends in `@serial`. If it is false, the call

@@ -1,13 +1,13 @@
 /** A write to a serial partition with its conditions, and the checks that need no stored data. */
-import { LIMITS } from '../../common/limits.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { itemStart, type PackedGroup } from '../../protocol/packed.js';
-import type { WriteLevel } from '../../quorum/consistency-levels.js';
-import { checkDrafts } from '../../quorum/writes/write-request.js';
-import { isSerialPartition } from '../../record/partition-name.js';
-import { frameAppendKeyAt, frameHasKey } from '../../record/record.js';
-import { ORIGIN_PATTERN } from '../../record/version.js';
-import { checkIdempotencyKey } from '../idempotency-keys.js';
+import { LIMITS } from '../../common/limits.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { itemStart, type PackedGroup } from '../../protocol/packed.ts';
+import type { WriteLevel } from '../../quorum/consistency-levels.ts';
+import { checkDrafts } from '../../quorum/writes/write-request.ts';
+import { isSerialPartition } from '../../record/partition-name.ts';
+import { frameAppendKeyAt, frameHasKey } from '../../record/record.ts';
+import { ORIGIN_PATTERN } from '../../record/version.ts';
+import { checkIdempotencyKey } from '../idempotency-keys.ts';
 
 /** A condition on the key of a put or delete. A deleted, expired, purged or trimmed key is absent. */
 export interface KeyCondition {

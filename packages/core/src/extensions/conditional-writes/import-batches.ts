@@ -1,9 +1,9 @@
 /** Imported or restored records as batches of a serial partition, which its owner decides like those of writes. */
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { packItems } from '../../protocol/packed.js';
-import { frameCounter } from '../../record/record.js';
-import type { BatchState } from './batch-state.js';
-import { bytesInBatch, SERIAL_BATCH_BYTES_MAX } from './conditional-write.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { packItems } from '../../protocol/packed.ts';
+import { frameCounter } from '../../record/record.ts';
+import type { BatchState } from './batch-state.ts';
+import { bytesInBatch, SERIAL_BATCH_BYTES_MAX } from './conditional-write.ts';
 
 /**
  * Splits records that have versions into batches that each fit in the register. `head` is a counter to which the

@@ -1,7 +1,7 @@
 /** Repeats the read and the conditional write of `modify()` after a conflict, and runs a client's calls for a key in turn. */
-import { type Backoff, backoffMs } from '../../common/backoff.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { modifyKeys, type WithKey } from './modify-keys.js';
+import { type Backoff, backoffMs } from '../../common/backoff.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { modifyKeys, type WithKey } from './modify-keys.ts';
 
 interface ModifierRuntime {
   pause(ms: number): Promise<unknown>;

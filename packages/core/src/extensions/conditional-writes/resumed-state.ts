@@ -2,10 +2,10 @@
  * Compares the state that a takeover has found with the partition's records. They always agree, unless replicas were
  * restored from backups of different times, or the register was lost or removed.
  */
-import { itemAt } from '../../protocol/packed.js';
-import { frameVersion } from '../../record/record.js';
-import { type BatchState, headAfter } from './batch-state.js';
-import { IMPORTED_ORIGIN, originAt, originsAbove, UNKNOWN_ORIGIN } from './counter-origins.js';
+import { itemAt } from '../../protocol/packed.ts';
+import { frameVersion } from '../../record/record.ts';
+import { type BatchState, headAfter } from './batch-state.ts';
+import { IMPORTED_ORIGIN, originAt, originsAbove, UNKNOWN_ORIGIN } from './counter-origins.ts';
 
 /** Whether records are missing that were published before the state's batch. An import may raise the head without any. */
 export function isAheadOf({ head, origins, isImported }: BatchState, storedHead: number): boolean {

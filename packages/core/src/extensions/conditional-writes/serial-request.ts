@@ -1,14 +1,14 @@
 /** A write as its partition's owner queues it, and what the owner must read before it can judge the write. */
-import type { MendlogError } from '../../errors/mendlog-error.js';
-import { itemAt } from '../../protocol/packed.js';
-import type { Caller } from '../../quorum/caller.js';
-import type { KeyOutcome } from '../../quorum/key-reads/key-read-request.js';
-import { victimOf } from '../../record/eraser.js';
-import { decodeFrame, frameIsEraser, frameIsTombstone, frameKey, frameVersion } from '../../record/record.js';
-import { APPEND_NAMESPACE, type RecordKey } from '../../record/record-key.js';
-import { parseRecordId, type Version } from '../../record/version.js';
-import type { ConditionalWrite } from './conditional-write.js';
-import type { SlotPosition } from './modify-keys.js';
+import type { MendlogError } from '../../errors/mendlog-error.ts';
+import { itemAt } from '../../protocol/packed.ts';
+import type { Caller } from '../../quorum/caller.ts';
+import type { KeyOutcome } from '../../quorum/key-reads/key-read-request.ts';
+import { victimOf } from '../../record/eraser.ts';
+import { decodeFrame, frameIsEraser, frameIsTombstone, frameKey, frameVersion } from '../../record/record.ts';
+import { APPEND_NAMESPACE, type RecordKey } from '../../record/record-key.ts';
+import { parseRecordId, type Version } from '../../record/version.ts';
+import type { ConditionalWrite } from './conditional-write.ts';
+import type { SlotPosition } from './modify-keys.ts';
 
 export interface SerialRequest {
   readonly write: ConditionalWrite;

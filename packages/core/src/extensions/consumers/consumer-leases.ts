@@ -5,8 +5,8 @@
  * coordinator that has not been watching gives the stored owner a new lease. Two coordinators may disagree
  * and make two processes overlap, which repeats records and skips none.
  */
-import { LIMITS } from '../../common/limits.js';
-import { lruCache } from '../../common/lru-cache.js';
+import { LIMITS } from '../../common/limits.ts';
+import { lruCache } from '../../common/lru-cache.ts';
 
 /** The default duration of a consumer's lease, and also the minimum. */
 export const CONSUMER_LEASE_MS = 3000;

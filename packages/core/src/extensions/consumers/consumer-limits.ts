@@ -1,5 +1,5 @@
 /** The limits that can leave a partition without its consumer: when to warn of them, and in which words. */
-import { MendlogError } from '../../errors/mendlog-error.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
 
 const KINDS = {
   consumers: {

@@ -1,6 +1,6 @@
 /** Consumer names, and the keys under which the cluster stores consumers. */
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { checkPartitionName } from '../../record/partition-name.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { checkPartitionName } from '../../record/partition-name.ts';
 
 export const CONSUMERS_PARTITION = '__mendlog.consumers';
 

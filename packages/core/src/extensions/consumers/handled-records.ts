@@ -3,12 +3,12 @@
  * order. Trims go by version, and a record with a low version may have arrived late, so each record has to be looked
  * up.
  */
-import { LIMITS } from '../../common/limits.js';
-import type { CompleteStore } from '../../ports/complete-store.js';
-import { damagedBlocks } from '../../ports/damaged-blocks.js';
-import type { ArrivalCursor } from '../../ports/store.js';
-import { rangeOfCounters } from '../../protocol/listing.js';
-import { frameCounter } from '../../record/record.js';
+import { LIMITS } from '../../common/limits.ts';
+import type { CompleteStore } from '../../ports/complete-store.ts';
+import { damagedBlocks } from '../../ports/damaged-blocks.ts';
+import type { ArrivalCursor } from '../../ports/store.ts';
+import { rangeOfCounters } from '../../protocol/listing.ts';
+import { frameCounter } from '../../record/record.ts';
 
 export interface HandledRequest {
   readonly partition: string;

@@ -11,9 +11,9 @@
  * Example: A and B both read state 7, which has no owner. C votes for A, and so refuses B. A stores its owner as
  * state 8. When that owner has released the lease as state 9, C votes for B.
  */
-import { LIMITS } from '../../common/limits.js';
-import { lruCache } from '../../common/lru-cache.js';
-import { CONSUMER_LEASE_MS } from './consumer-leases.js';
+import { LIMITS } from '../../common/limits.ts';
+import { lruCache } from '../../common/lru-cache.ts';
+import { CONSUMER_LEASE_MS } from './consumer-leases.ts';
 
 export interface LeaseVoteRequest {
   /** The consumer's ID. */

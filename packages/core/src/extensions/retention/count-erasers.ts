@@ -3,8 +3,8 @@
  * erasing a record never removes another. They are trimmed with the records before them, or once they are the oldest
  * records and exceed the limit by themselves.
  */
-import type { CompleteStore } from '../../ports/complete-store.js';
-import type { EraserTotals } from '../../ports/store-extensions.js';
+import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { EraserTotals } from '../../ports/store-extensions.ts';
 
 /** Returns the erasers from a counter on, in ascending groups. Yields between pages. */
 export function* findErasers(

@@ -2,9 +2,9 @@
  * Finds a partition's tombstones. Retention does not count them toward its limits, and a purge need only reach the last
  * one.
  */
-import { LIMITS } from '../../common/limits.js';
-import type { Store, TombstoneTotals } from '../../ports/store.js';
-import { ORIGIN_HIGHEST, ORIGIN_LOWEST, VERSION_HIGHEST, type Version } from '../../record/version.js';
+import { LIMITS } from '../../common/limits.ts';
+import type { Store, TombstoneTotals } from '../../ports/store.ts';
+import { ORIGIN_HIGHEST, ORIGIN_LOWEST, VERSION_HIGHEST, type Version } from '../../record/version.ts';
 
 /** Counts a partition's tombstones, yielding after each page so that other work can run. */
 export function* countTombstones(

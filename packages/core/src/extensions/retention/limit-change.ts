@@ -1,7 +1,7 @@
 /** What a change of a partition's own limits would do. The command line and the console show it before they ask. */
 
-import type { Retention, RetentionRule } from '../../ports/stored/catalog.js';
-import { ruleFor } from './rules.js';
+import type { Retention, RetentionRule } from '../../ports/stored/catalog.ts';
+import { ruleFor } from './rules.ts';
 
 /** Null removes a limit. */
 export type LimitPatch = { readonly [Limit in keyof Retention]?: number | null | undefined };

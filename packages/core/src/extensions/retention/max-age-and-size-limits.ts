@@ -3,8 +3,8 @@
  * watermark, so that all replicas discard the same ones.
  */
 
-import type { SegmentTotals } from '../../ports/store-extensions.js';
-import type { Retention } from '../../ports/stored/catalog.js';
+import type { SegmentTotals } from '../../ports/store-extensions.ts';
+import type { Retention } from '../../ports/stored/catalog.ts';
 
 /** The fields of a record that retention needs. */
 export interface RetainedRecord {

@@ -1,13 +1,13 @@
 /** Applies retention to a partition page by page: which replicas to sync with first, and what to trim. */
 
-import { LIMITS } from '../../common/limits.js';
-import type { CompleteStore } from '../../ports/complete-store.js';
-import type { Retention } from '../../ports/stored/catalog.js';
-import { versionsOfEntries } from '../../protocol/listing.js';
-import { majorityOf } from '../../quorum/consistency-levels.js';
-import { decodeFrame, frameIsEraser, frameIsTombstone } from '../../record/record.js';
-import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
-import { NO_RECORDS, retentionCut, segmentCut, sumOf, type Uncounted } from './max-age-and-size-limits.js';
+import { LIMITS } from '../../common/limits.ts';
+import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Retention } from '../../ports/stored/catalog.ts';
+import { versionsOfEntries } from '../../protocol/listing.ts';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
+import { decodeFrame, frameIsEraser, frameIsTombstone } from '../../record/record.ts';
+import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.ts';
+import { NO_RECORDS, retentionCut, segmentCut, sumOf, type Uncounted } from './max-age-and-size-limits.ts';
 
 /** Records per page. A page fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;

@@ -7,12 +7,12 @@
  * A leader that was down has missed writes and deletions. So before trimming it syncs with enough replicas to
  * form a majority, which gives it every acknowledged record.
  */
-import type { CompleteStore } from '../../ports/complete-store.js';
-import type { Retention } from '../../ports/stored/catalog.js';
-import { findErasers } from './count-erasers.js';
-import { countTombstones } from './count-tombstones.js';
-import { minus, NO_RECORDS, sumOf, type Uncounted } from './max-age-and-size-limits.js';
-import { type RetentionPage, retentionPage, syncedWith } from './retention-page.js';
+import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Retention } from '../../ports/stored/catalog.ts';
+import { findErasers } from './count-erasers.ts';
+import { countTombstones } from './count-tombstones.ts';
+import { minus, NO_RECORDS, sumOf, type Uncounted } from './max-age-and-size-limits.ts';
+import { type RetentionPage, retentionPage, syncedWith } from './retention-page.ts';
 
 export interface RetentionPassPorts {
   readonly self: string;

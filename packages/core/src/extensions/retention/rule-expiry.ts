@@ -1,8 +1,8 @@
 /** Finds the first record of a replica that a retention rule must keep. The generators yield after each page. */
-import type { IndexRange } from '../../digest/layout.js';
-import type { CompleteStore } from '../../ports/complete-store.js';
-import { versionsOfEntries } from '../../protocol/listing.js';
-import { frameIsEraser, frameIsTombstone, frameVersion, readFrame } from '../../record/record.js';
+import type { IndexRange } from '../../digest/layout.ts';
+import type { CompleteStore } from '../../ports/complete-store.ts';
+import { versionsOfEntries } from '../../protocol/listing.ts';
+import { frameIsEraser, frameIsTombstone, frameVersion, readFrame } from '../../record/record.ts';
 import {
   compareVersions,
   ORIGIN_HIGHEST,
@@ -10,9 +10,9 @@ import {
   VERSION_HIGHEST,
   type Version,
   versionAfter,
-} from '../../record/version.js';
-import { findErasers } from './count-erasers.js';
-import { sumOf } from './max-age-and-size-limits.js';
+} from '../../record/version.ts';
+import { findErasers } from './count-erasers.ts';
+import { sumOf } from './max-age-and-size-limits.ts';
 
 type Reads = Pick<CompleteStore, 'erasers' | 'list' | 'readRange' | 'usage'>;
 

@@ -5,7 +5,7 @@
  * decide at different times do not remove the same excess twice. Each size is one that a majority of the partition's
  * replicas reaches, so a single replica that is behind or compresses badly changes nothing.
  */
-import type { Slice } from './usage-slices.js';
+import type { Slice } from './usage-slices.ts';
 
 export interface SlicedPartition {
   readonly partition: string;

@@ -1,9 +1,9 @@
 /** Retention rules apply limits to partitions by name, including partitions that do not exist yet. */
 
-import { LIMITS } from '../../common/limits.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { RetentionRule, RuleLimits } from '../../ports/stored/catalog.js';
-import { covers } from '../../record/partition-name.js';
+import { LIMITS } from '../../common/limits.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { RetentionRule, RuleLimits } from '../../ports/stored/catalog.ts';
+import { covers } from '../../record/partition-name.ts';
 
 /**
  * The name of the catalog entry that holds all retention rules. With one entry, no node can learn a broad rule without

@@ -1,11 +1,11 @@
 /** Describes where a replica's disk space goes, as slices of counters with their sizes and ages. */
-import { ALL_COUNTERS, type IndexRange } from '../../digest/layout.js';
-import type { CompleteStore } from '../../ports/complete-store.js';
-import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.js';
-import { readFrame } from '../../record/record.js';
-import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
-import { findErasers } from './count-erasers.js';
-import { sumOf } from './max-age-and-size-limits.js';
+import { ALL_COUNTERS, type IndexRange } from '../../digest/layout.ts';
+import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.ts';
+import { readFrame } from '../../record/record.ts';
+import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.ts';
+import { findErasers } from './count-erasers.ts';
+import { sumOf } from './max-age-and-size-limits.ts';
 
 type Reads = Pick<CompleteStore, 'erasers' | 'summary' | 'readRange' | 'usage'>;
 

@@ -1,5 +1,5 @@
 /** The partitions' options, as a store keeps them. See cluster/catalog. */
-import type { Version } from '../../record/version.js';
+import type { Version } from '../../record/version.ts';
 
 export interface PartitionOptions {
   /** The number of nodes that store the partition. It cannot be changed later. */

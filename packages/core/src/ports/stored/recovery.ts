@@ -1,5 +1,5 @@
 /** What a store keeps to tell whether it is in sync and in the right cluster. See repair/recovery. */
-import type { TimeWindow } from '../time-window.js';
+import type { TimeWindow } from '../time-window.ts';
 
 export interface VoteNote {
   /** The ID of the store that is in sync. */

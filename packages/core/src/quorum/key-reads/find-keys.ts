@@ -5,11 +5,11 @@
  * nothing. Any other run is scanned again in shorter runs, down to single tombstones. Those that still differ are read
  * like live keys, which repairs them, so that no later read brings back a key that the listing has shown as deleted.
  */
-import { compareBytes } from '../../common/bytes.js';
-import { LIMITS } from '../../common/limits.js';
-import { compareTags } from '../../protocol/listing.js';
-import { type KeyScan, type KeyScanPage, type KeySpan, RUN_BITS } from '../../record/key-scan.js';
-import type { RecordKey } from '../../record/record-key.js';
+import { compareBytes } from '../../common/bytes.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { compareTags } from '../../protocol/listing.ts';
+import { type KeyScan, type KeyScanPage, type KeySpan, RUN_BITS } from '../../record/key-scan.ts';
+import type { RecordKey } from '../../record/record-key.ts';
 
 /** How the replicas scan the listing's range. Undefined asks for all keys, without runs. */
 export type ScanRequest = Pick<KeyScan, 'runBits' | 'spans'> | undefined;

@@ -27,19 +27,19 @@
  * recovering). This is a synchronous state machine: its methods are events, and all I/O goes through KeyReadPorts.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { assert } from '../../errors/assert.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { compareHoldings } from '../../protocol/key-claims.js';
-import { APPEND_NAMESPACE } from '../../record/record-key.js';
-import { type KeyRepair, keyRepairs } from '../read-repair/pack-key-repairs.js';
-import type { Exclusion } from '../replica-selection.js';
-import { SpeculativeReads } from '../speculative-reads.js';
-import type { KeyReadPorts, KeyResponses } from './key-read-ports.js';
-import { GONE, KeyReadQueue } from './key-read-queue.js';
-import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
-import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
-import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
+import { LIMITS } from '../../common/limits.ts';
+import { assert } from '../../errors/assert.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { compareHoldings } from '../../protocol/key-claims.ts';
+import { APPEND_NAMESPACE } from '../../record/record-key.ts';
+import { type KeyRepair, keyRepairs } from '../read-repair/pack-key-repairs.ts';
+import type { Exclusion } from '../replica-selection.ts';
+import { SpeculativeReads } from '../speculative-reads.ts';
+import type { KeyReadPorts, KeyResponses } from './key-read-ports.ts';
+import { GONE, KeyReadQueue } from './key-read-queue.ts';
+import type { KeyOutcome, KeyReadRequest } from './key-read-request.ts';
+import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.ts';
+import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.ts';
 
 /** For this long after replicas have disagreed, a read that runs alone queries a spare replica from the start. */
 const MISMATCH_BURST_MS = 1000;

@@ -3,11 +3,11 @@
  * as calls of the coordinator's `on...` methods.
  */
 
-import type { KeyState } from '../../protocol/key-claims.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import type { RecordKey } from '../../record/record-key.js';
-import type { ReplicaPorts } from '../replica-selection.js';
-import type { ReplicaSet } from '../replica-set.js';
+import type { KeyState } from '../../protocol/key-claims.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import type { RecordKey } from '../../record/record-key.ts';
+import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaSet } from '../replica-set.ts';
 
 export interface KeyQuery {
   readonly partition: string;

@@ -3,17 +3,17 @@
  * reads are dropped when they are dequeued.
  */
 
-import { BoundedQueue, tooMany } from '../../common/bounded-queue.js';
-import { LIMITS } from '../../common/limits.js';
-import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import { checkRecordKey } from '../../record/record-key.js';
-import { NO_DEADLINE, requestAbandoned } from '../caller.js';
-import { responsesNeeded } from '../consistency-levels.js';
-import { type Exclusion, queueTimeMs } from '../replica-selection.js';
-import { replicaSetOf } from '../writes/group-commit.js';
-import type { KeyQuery, KeyReadPorts } from './key-read-ports.js';
-import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
-import type { PendingRead } from './key-read-round.js';
+import { BoundedQueue, tooMany } from '../../common/bounded-queue.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
+import { checkRecordKey } from '../../record/record-key.ts';
+import { NO_DEADLINE, requestAbandoned } from '../caller.ts';
+import { responsesNeeded } from '../consistency-levels.ts';
+import { type Exclusion, queueTimeMs } from '../replica-selection.ts';
+import { replicaSetOf } from '../writes/group-commit.ts';
+import type { KeyQuery, KeyReadPorts } from './key-read-ports.ts';
+import type { KeyOutcome, KeyReadRequest } from './key-read-request.ts';
+import type { PendingRead } from './key-read-round.ts';
 
 export class KeyReadQueue {
   readonly #ports: KeyReadPorts;

@@ -1,10 +1,10 @@
 /** The request and outcome types of key reads. */
 
-import type { ErrorShape } from '../../errors/mendlog-error.js';
-import type { Caller } from '../caller.js';
-import type { Level } from '../consistency-levels.js';
-import type { KeyQuery } from './key-read-ports.js';
-import type { TrimmedAppend } from './key-winner.js';
+import type { ErrorShape } from '../../errors/mendlog-error.ts';
+import type { Caller } from '../caller.ts';
+import type { Level } from '../consistency-levels.ts';
+import type { KeyQuery } from './key-read-ports.ts';
+import type { TrimmedAppend } from './key-winner.ts';
 
 /**
  * When a read sends a replica the records that it lacks: before the response (blocking), after it (async), or never

@@ -1,11 +1,11 @@
 /** The state of a round: a batch of key reads that query the same replicas. key-read-coordinator.ts drives it. */
 
-import { type Caller, lastDeadlineMs } from '../caller.js';
-import type { Level } from '../consistency-levels.js';
-import { type Exclusion, ReplicaSelection } from '../replica-selection.js';
-import type { KeyQuery, KeyResponses } from './key-read-ports.js';
-import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
-import { type TrimmedAppend, type Winner, winnerOf } from './key-winner.js';
+import { type Caller, lastDeadlineMs } from '../caller.ts';
+import type { Level } from '../consistency-levels.ts';
+import { type Exclusion, ReplicaSelection } from '../replica-selection.ts';
+import type { KeyQuery, KeyResponses } from './key-read-ports.ts';
+import type { KeyOutcome, ReadRepairMode } from './key-read-request.ts';
+import { type TrimmedAppend, type Winner, winnerOf } from './key-winner.ts';
 
 export interface PendingRead {
   readonly question: KeyQuery;

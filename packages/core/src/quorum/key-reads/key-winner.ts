@@ -1,10 +1,10 @@
 /** Finds a key's winning record among replica responses, and the replicas that lack it. */
 
-import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
-import { compareClaims } from '../../record/record-key.js';
-import { compareVersions, type Version } from '../../record/version.js';
-import { replicasToRepair } from '../read-repair/replicas-a-get-repairs.js';
-import type { KeyResponses } from './key-read-ports.js';
+import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.ts';
+import { compareClaims } from '../../record/record-key.ts';
+import { compareVersions, type Version } from '../../record/version.ts';
+import { replicasToRepair } from '../read-repair/replicas-a-get-repairs.ts';
+import type { KeyResponses } from './key-read-ports.ts';
 
 /** The newest record of a key among the responses, with a replica that holds it and those that lack it. */
 export interface Winner {

@@ -1,6 +1,6 @@
 /** The wire format of key queries. */
-import { type PackedGroup, packItems } from '../../protocol/packed.js';
-import type { KeyQuery } from './key-read-ports.js';
+import { type PackedGroup, packItems } from '../../protocol/packed.ts';
+import type { KeyQuery } from './key-read-ports.ts';
 
 /** Packs consecutive queries for the same partition into one group, preserving order. */
 export function packKeyQueries(queries: readonly KeyQuery[]): PackedGroup[] {

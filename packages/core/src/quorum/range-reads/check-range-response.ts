@@ -1,11 +1,11 @@
 /** Validates a replica's response against the request. Listings are validated when they are merged. */
-import { ROW_BYTES } from '../../digest/kernel.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { VersionRange } from '../../protocol/listing.js';
-import { frameVersion } from '../../record/record.js';
-import { compareVersions, type Version } from '../../record/version.js';
-import { orderOf } from './merge-listings.js';
-import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './range-messages.js';
+import { ROW_BYTES } from '../../digest/kernel.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { VersionRange } from '../../protocol/listing.ts';
+import { frameVersion } from '../../record/record.ts';
+import { compareVersions, type Version } from '../../record/version.ts';
+import { orderOf } from './merge-listings.ts';
+import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './range-messages.ts';
 
 /** Throws MALFORMED if the response's type, number of results, digests or record order do not fit the request. */
 export function checkRangeResponse(request: RangeRequest, response: RangeResponse): void {

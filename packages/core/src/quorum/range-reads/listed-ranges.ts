@@ -14,14 +14,14 @@
  * the first is repaired. A record that was listed but is no longer held has since been superseded or trimmed.
  */
 
-import type { Listing, VersionRange } from '../../protocol/listing.js';
-import { frameVersion } from '../../record/record.js';
-import type { RecordKey } from '../../record/record-key.js';
-import { compareVersions, formatVersion, type Version } from '../../record/version.js';
-import { mergeListings, orderOf, type RangeReadResponse } from './merge-listings.js';
-import type { FramesResponse } from './range-messages.js';
-import { cutPage, type RangeTask } from './range-task.js';
-import { doubtfulKeys, withoutSuperseded } from './superseded.js';
+import type { Listing, VersionRange } from '../../protocol/listing.ts';
+import { frameVersion } from '../../record/record.ts';
+import type { RecordKey } from '../../record/record-key.ts';
+import { compareVersions, formatVersion, type Version } from '../../record/version.ts';
+import { mergeListings, orderOf, type RangeReadResponse } from './merge-listings.ts';
+import type { FramesResponse } from './range-messages.ts';
+import { cutPage, type RangeTask } from './range-task.ts';
+import { doubtfulKeys, withoutSuperseded } from './superseded.ts';
 
 interface ListedTask {
   readonly task: RangeTask;

@@ -7,14 +7,14 @@
  * excluded, even if still stored somewhere. A truncated listing says nothing about records beyond its last version, so
  * the result ends where the first truncated listing ends, in the direction of the range.
  */
-import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
 import {
   compareTags,
   type Listing,
   type ListingEntry,
   listingEntries,
   type VersionRange,
-} from '../../protocol/listing.js';
+} from '../../protocol/listing.ts';
 import {
   compareVersions,
   formatVersion,
@@ -23,7 +23,7 @@ import {
   type Version,
   versionAfter,
   versionBefore,
-} from '../../record/version.js';
+} from '../../record/version.ts';
 
 export interface RangeReadResponse {
   /** The resulting records, in range order. */

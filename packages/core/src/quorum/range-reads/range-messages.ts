@@ -2,8 +2,8 @@
  * Range requests to replicas, and their responses. A page holds full records, a digest is a few bytes that
  * are equal if the records are, and a listing identifies records without their values.
  */
-import type { Listing, VersionRange } from '../../protocol/listing.js';
-import type { Version } from '../../record/version.js';
+import type { Listing, VersionRange } from '../../protocol/listing.ts';
+import type { Version } from '../../record/version.ts';
 
 export type RangeRequest = { readonly partition: string } & (
   | { readonly ask: 'pages' | 'digests'; readonly ranges: readonly VersionRange[] }

@@ -23,20 +23,20 @@
  * synchronous state machine: its methods are events, and all I/O goes through RangeReadPorts.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import type { VersionRange } from '../../protocol/listing.js';
-import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
-import { type Level, responsesNeeded } from '../consistency-levels.js';
-import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
-import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
-import { recordRepairs } from '../read-repair/pack-range-repairs.js';
-import { type Exclusion, isRepairRefused } from '../replica-selection.js';
-import { checkRangeResponse } from './check-range-response.js';
-import { type Lacking, ListedRanges } from './listed-ranges.js';
-import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
-import type { RangeReadPorts } from './range-read-ports.js';
-import { type AdmittedRead, type Phase, RangeRead, type RangeReadResult } from './range-read-state.js';
+import { LIMITS } from '../../common/limits.ts';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
+import type { VersionRange } from '../../protocol/listing.ts';
+import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.ts';
+import { type Level, responsesNeeded } from '../consistency-levels.ts';
+import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
+import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
+import { recordRepairs } from '../read-repair/pack-range-repairs.ts';
+import { type Exclusion, isRepairRefused } from '../replica-selection.ts';
+import { checkRangeResponse } from './check-range-response.ts';
+import { type Lacking, ListedRanges } from './listed-ranges.ts';
+import type { RangePage, RangeRequest, RangeResponse } from './range-messages.ts';
+import type { RangeReadPorts } from './range-read-ports.ts';
+import { type AdmittedRead, type Phase, RangeRead, type RangeReadResult } from './range-read-state.ts';
 
 export interface RangeReadRequest {
   readonly partition: string;

@@ -3,10 +3,10 @@
  * arrive as calls of the coordinator's `on...` methods.
  */
 
-import type { PackedGroup } from '../../protocol/packed.js';
-import type { ReplicaPorts } from '../replica-selection.js';
-import type { ReplicaSet } from '../replica-set.js';
-import type { RangeRequest } from './range-messages.js';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaSet } from '../replica-set.ts';
+import type { RangeRequest } from './range-messages.ts';
 
 export interface RangeQuery {
   readonly question: RangeRequest;

@@ -1,18 +1,18 @@
 /** The state of one range read: its phase, its candidate replicas and its next request. */
 
-import { LIMITS } from '../../common/limits.js';
-import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.js';
-import type { Listing, VersionRange } from '../../protocol/listing.js';
-import { laterVersion, ORIGIN_LOWEST } from '../../record/version.js';
-import type { Caller } from '../caller.js';
-import type { Level } from '../consistency-levels.js';
-import type { ReadRepairMode } from '../key-reads/key-read-request.js';
-import { ReplicaSelection } from '../replica-selection.js';
-import type { ListedRanges } from './listed-ranges.js';
-import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
-import type { RangeReadPorts } from './range-read-ports.js';
-import { type RangeOutcome, RangeTask } from './range-task.js';
-import { provenRange } from './serve-range-request.js';
+import { LIMITS } from '../../common/limits.ts';
+import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.ts';
+import type { Listing, VersionRange } from '../../protocol/listing.ts';
+import { laterVersion, ORIGIN_LOWEST } from '../../record/version.ts';
+import type { Caller } from '../caller.ts';
+import type { Level } from '../consistency-levels.ts';
+import type { ReadRepairMode } from '../key-reads/key-read-request.ts';
+import { ReplicaSelection } from '../replica-selection.ts';
+import type { ListedRanges } from './listed-ranges.ts';
+import type { RangePage, RangeRequest, RangeResponse } from './range-messages.ts';
+import type { RangeReadPorts } from './range-read-ports.ts';
+import { type RangeOutcome, RangeTask } from './range-task.ts';
+import { provenRange } from './serve-range-request.ts';
 
 /** The states of a range read, which range-read-coordinator.ts describes. */
 export type Phase = 'page' | 'digests' | 'listings' | 'frames' | 'keys' | 'repair';

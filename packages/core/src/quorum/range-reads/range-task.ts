@@ -1,13 +1,13 @@
 /** One range of a read: the part that remains to be queried, and its outcome. */
-import { isSameRow } from '../../digest/indexed-rows.js';
-import { rowCount } from '../../digest/row-count.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { VersionRange } from '../../protocol/listing.js';
-import { frameVersion } from '../../record/record.js';
-import type { Version } from '../../record/version.js';
-import { rangeBeyond } from './merge-listings.js';
-import type { RangeDigest, RangePage } from './range-messages.js';
-import { PAGE_BYTES_MAX } from './serve-range-request.js';
+import { isSameRow } from '../../digest/indexed-rows.ts';
+import { rowCount } from '../../digest/row-count.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { VersionRange } from '../../protocol/listing.ts';
+import { frameVersion } from '../../record/record.ts';
+import type { Version } from '../../record/version.ts';
+import { rangeBeyond } from './merge-listings.ts';
+import type { RangeDigest, RangePage } from './range-messages.ts';
+import { PAGE_BYTES_MAX } from './serve-range-request.ts';
 
 export interface RangeOutcome {
   /** The records of the range, in its order. */

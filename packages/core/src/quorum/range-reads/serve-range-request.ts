@@ -1,24 +1,24 @@
 /** Serves range requests from a replica's store. */
 
-import { LIMITS } from '../../common/limits.js';
-import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.js';
-import type { Page, Store } from '../../ports/store.js';
+import { LIMITS } from '../../common/limits.ts';
+import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.ts';
+import type { Page, Store } from '../../ports/store.ts';
 import {
   LISTING_ENTRY_BYTES,
   type Listing,
   rowsOfEntries,
   type VersionRange,
   versionsOfEntries,
-} from '../../protocol/listing.js';
-import { frameVersion } from '../../record/record.js';
-import { compareVersions, formatVersion, type Version } from '../../record/version.js';
+} from '../../protocol/listing.ts';
+import { frameVersion } from '../../record/record.ts';
+import { compareVersions, formatVersion, type Version } from '../../record/version.ts';
 import type {
   FramesResponse,
   RangeDigest,
   RangePage,
   RangeRequest,
   RangeResponse,
-} from './range-messages.js';
+} from './range-messages.ts';
 
 /** The maximum record bytes in a response, well below the message limit. One record may exceed it. */
 export const PAGE_BYTES_MAX = LIMITS.messageBytesMax / 4;

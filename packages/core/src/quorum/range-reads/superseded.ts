@@ -4,10 +4,10 @@
  * keys are looked up and only their current records are kept. A record without a key may have been erased, so it is
  * looked up under the key that its eraser (record/eraser.ts) would have.
  */
-import { versionKey } from '../../record/eraser.js';
-import { frameIsEraser, frameKey, frameVersion } from '../../record/record.js';
-import { appendKey, compareClaims, type RecordKey } from '../../record/record-key.js';
-import { compareVersions, formatVersion, type Version } from '../../record/version.js';
+import { versionKey } from '../../record/eraser.ts';
+import { frameIsEraser, frameKey, frameVersion } from '../../record/record.ts';
+import { appendKey, compareClaims, type RecordKey } from '../../record/record-key.ts';
+import { compareVersions, formatVersion, type Version } from '../../record/version.ts';
 
 /** Returns the distinct keys to look up for the records that some queried replica lacks. */
 export function doubtfulKeys(

@@ -1,9 +1,9 @@
 /** Builds read repairs for replicas that lack records, split to fit the message size limit. */
-import { groupValues } from '../../common/collections.js';
-import { type PackedGroup, packItems } from '../../protocol/packed.js';
-import type { KeyQuery } from '../key-reads/key-read-ports.js';
-import type { Winner } from '../key-reads/key-winner.js';
-import { cutRepairs } from './repair-batches.js';
+import { groupValues } from '../../common/collections.ts';
+import { type PackedGroup, packItems } from '../../protocol/packed.ts';
+import type { KeyQuery } from '../key-reads/key-read-ports.ts';
+import type { Winner } from '../key-reads/key-winner.ts';
+import { cutRepairs } from './repair-batches.ts';
 
 interface HasQuery {
   readonly question: KeyQuery;

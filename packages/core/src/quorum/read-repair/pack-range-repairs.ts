@@ -1,6 +1,6 @@
 /** Builds the read repair messages for one partition. */
-import { type PackedGroup, packItems } from '../../protocol/packed.js';
-import { cutRepairs } from './repair-batches.js';
+import { type PackedGroup, packItems } from '../../protocol/packed.ts';
+import { cutRepairs } from './repair-batches.ts';
 
 export function recordRepairs(
   partition: string,

@@ -1,6 +1,6 @@
 /** Splits records into messages of bounded size. The last record of a message may exceed the target. */
-import { LIMITS } from '../../common/limits.js';
-import { PAGE_BYTES_MAX } from '../range-reads/serve-range-request.js';
+import { LIMITS } from '../../common/limits.ts';
+import { PAGE_BYTES_MAX } from '../range-reads/serve-range-request.ts';
 
 export function cutRepairs<Item>(items: readonly Item[], bytesOf: (item: Item) => number): Item[][] {
   const messages: Item[][] = [];

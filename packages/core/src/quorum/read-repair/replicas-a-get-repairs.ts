@@ -1,6 +1,6 @@
 /** Decides which replicas a key read repairs: those that responded, and lack the winning record. */
-import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
-import type { KeyResponses } from '../key-reads/key-read-ports.js';
+import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.ts';
+import type { KeyResponses } from '../key-reads/key-read-ports.ts';
 
 /** Returns the replicas whose response lacks the winning record. `i` is the key's index in each response. */
 export function replicasToRepair(

@@ -21,19 +21,19 @@
  * beside one that is not trimmed. Otherwise an idempotency key could never be used again.
  */
 
-import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.js';
-import { itemsOf, type PackedGroup } from '../../protocol/packed.js';
-import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.js';
-import { APPEND_NAMESPACE } from '../../record/record-key.js';
-import type { Version } from '../../record/version.js';
-import { acknowledgementsNeeded, type Level, majorityOf } from '../consistency-levels.js';
-import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
-import type { KeyQuery } from '../key-reads/key-read-ports.js';
-import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
-import type { TrimmedAppend } from '../key-reads/key-winner.js';
-import type { ReplicaSet } from '../replica-set.js';
-import type { WriteRequest } from './write-queue.js';
-import { refusedWrite, type WriteOutcome } from './write-request.js';
+import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
+import { itemsOf, type PackedGroup } from '../../protocol/packed.ts';
+import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.ts';
+import { APPEND_NAMESPACE } from '../../record/record-key.ts';
+import type { Version } from '../../record/version.ts';
+import { acknowledgementsNeeded, type Level, majorityOf } from '../consistency-levels.ts';
+import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
+import type { KeyQuery } from '../key-reads/key-read-ports.ts';
+import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
+import type { TrimmedAppend } from '../key-reads/key-winner.ts';
+import type { ReplicaSet } from '../replica-set.ts';
+import type { WriteRequest } from './write-queue.ts';
+import { refusedWrite, type WriteOutcome } from './write-request.ts';
 
 /** A group that consists of retried appends. */
 export interface RetriedGroup {

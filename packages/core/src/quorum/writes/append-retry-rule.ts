@@ -18,7 +18,7 @@
  * Example: attempt 0 times out, and the first try to settle it fails. The second does not find it, so the writer sends
  * attempt 1. If that times out too and is not found, the next one is attempt 2.
  */
-import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
+import { MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
 
 /** How long a writer keeps trying. */
 export interface AppendBudget {

@@ -2,8 +2,8 @@
  * Tracks each partition's head, which is the highest counter that this coordinator knows: stored locally, learned in a
  * counter round, or assigned to a write in flight. A head never decreases.
  */
-import { checkCounterJump } from '../../record/counter-jump.js';
-import { Turns } from './turns.js';
+import { checkCounterJump } from '../../record/counter-jump.ts';
+import { Turns } from './turns.ts';
 
 export class AssignedHeads {
   /** The groups that were given counters lately. */

@@ -2,10 +2,10 @@
  * Builds a group commit's hints for a replica that has not acknowledged it. If this node is a replica too,
  * the hint holds only versions that refer to the local log. Otherwise it carries the records themselves.
  */
-import type { HintBatch } from '../../ports/store.js';
-import { encodePacked } from '../../protocol/packed.js';
-import { VERSION_BYTES, writeVersion } from '../../record/version.js';
-import type { Cohort } from './group-commit.js';
+import type { HintBatch } from '../../ports/store.ts';
+import { encodePacked } from '../../protocol/packed.ts';
+import { VERSION_BYTES, writeVersion } from '../../record/version.ts';
+import type { Cohort } from './group-commit.ts';
 
 export interface HintMaker {
   readonly self: string;

@@ -3,19 +3,19 @@
  * the first counter round to the last replica response. write-coordinator.ts describes its stages.
  */
 
-import { BufferViews } from '../../common/buffer-views.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { HintBatch } from '../../ports/store.js';
-import { itemStart, type PackedGroup } from '../../protocol/packed.js';
-import { isStamped, stampDraft, unstampDraft } from '../../record/record.js';
-import { requestAbandoned } from '../caller.js';
-import type { AssignedHeads } from './assigned-heads.js';
-import type { CounterRound } from './counter-round.js';
-import type { FastPathWrite } from './fast-path-write.js';
-import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.js';
-import { headLimitRefusal } from './head-limit.js';
-import type { WritePorts } from './write-ports.js';
-import { tooFewReplicas } from './write-queue.js';
+import { BufferViews } from '../../common/buffer-views.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { HintBatch } from '../../ports/store.ts';
+import { itemStart, type PackedGroup } from '../../protocol/packed.ts';
+import { isStamped, stampDraft, unstampDraft } from '../../record/record.ts';
+import { requestAbandoned } from '../caller.ts';
+import type { AssignedHeads } from './assigned-heads.ts';
+import type { CounterRound } from './counter-round.ts';
+import type { FastPathWrite } from './fast-path-write.ts';
+import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.ts';
+import { headLimitRefusal } from './head-limit.ts';
+import type { WritePorts } from './write-ports.ts';
+import { tooFewReplicas } from './write-queue.ts';
 
 export interface Commit {
   readonly id: number;

@@ -4,8 +4,8 @@
  * that claim, and counters never decrease, so false claims could exhaust them. At the allowed rate they last for
  * centuries.
  */
-import { LIMITS } from '../../common/limits.js';
-import { lruCache } from '../../common/lru-cache.js';
+import { LIMITS } from '../../common/limits.ts';
+import { lruCache } from '../../common/lru-cache.ts';
 
 const PARTITIONS_MAX = 65_536;
 

@@ -17,8 +17,8 @@
  * Example, with N=3: coordinator A is in sync, so it needs one peer. B is recovering and responds with NO_VOTE, so A
  * queries C. C reports 9, which completes the round, and the write gets a counter above 9.
  */
-import { majorityOf } from '../consistency-levels.js';
-import { type Cohort, partitionsOf } from './group-commit.js';
+import { majorityOf } from '../consistency-levels.ts';
+import { type Cohort, partitionsOf } from './group-commit.ts';
 
 /**
  * Sent instead of a counter by a replica that is still recovering the partition. Such a replica "has no vote": it may

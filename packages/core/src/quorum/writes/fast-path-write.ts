@@ -22,9 +22,9 @@
  * silent, although a counter round would have succeeded. Later writes of the same partition wait for the verdict, and
  * others for up to 100 ms.
  */
-import type { MendlogError } from '../../errors/mendlog-error.js';
-import type { ReplicaPorts } from '../replica-selection.js';
-import type { Cohort } from './group-commit.js';
+import type { MendlogError } from '../../errors/mendlog-error.ts';
+import type { ReplicaPorts } from '../replica-selection.ts';
+import type { Cohort } from './group-commit.ts';
 
 /** The fast path is used once this many commits in a row, including the new one, have not overlapped another. */
 export const ALONE_BEFORE_FAST_PATH = 4;

@@ -3,13 +3,13 @@
  * is counted once per cohort, regardless of the number of records.
  */
 
-import type { MendlogError } from '../../errors/mendlog-error.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import type { Caller } from '../caller.js';
-import type { WriteLevel } from '../consistency-levels.js';
-import type { ReplicaSet } from '../replica-set.js';
-import { WriteQuorum } from './write-quorum.js';
-import type { WriteOrder } from './write-request.js';
+import type { MendlogError } from '../../errors/mendlog-error.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import type { Caller } from '../caller.ts';
+import type { WriteLevel } from '../consistency-levels.ts';
+import type { ReplicaSet } from '../replica-set.ts';
+import { WriteQuorum } from './write-quorum.ts';
+import type { WriteOrder } from './write-request.ts';
 
 /** The replicas of a write, and what its consistency level requires of them. */
 export interface WritePlacement {

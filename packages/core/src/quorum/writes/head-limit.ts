@@ -13,8 +13,8 @@
  * This needs no clock, and holds at every consistency level. A client whose limit is out of date learns the head from
  * the refusal, and sends the group again (client/src/writes/head-limits.ts).
  */
-import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.js';
-import type { PendingWrite } from './group-commit.js';
+import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.ts';
+import type { PendingWrite } from './group-commit.ts';
 
 /**
  * Returns the error for a write with a head limit if the partition's head is above that limit, or still below the

@@ -3,11 +3,11 @@
  * there are thousands. Every group would cost its own entry in messages, journals and hints.
  */
 
-import { BufferViews } from '../../common/buffer-views.js';
-import { LIMITS } from '../../common/limits.js';
-import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.js';
-import { draftFloor } from '../../record/record.js';
-import type { WriteOutcome } from './write-request.js';
+import { BufferViews } from '../../common/buffer-views.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.ts';
+import { draftFloor } from '../../record/record.ts';
+import type { WriteOutcome } from './write-request.ts';
 
 export interface JoinedGroups {
   readonly groups: readonly PackedGroup[];

@@ -3,10 +3,10 @@
  * that is too far behind, or impaired (unresponsive or with a stalled disk), gets hints instead of writes while the
  * other replicas suffice. So it neither holds up the quorum nor makes the coordinator keep records in memory.
  */
-import { LIMITS } from '../../common/limits.js';
-import type { ReplicaPorts } from '../replica-selection.js';
-import type { Commit } from './commit.js';
-import type { Cohort } from './group-commit.js';
+import { LIMITS } from '../../common/limits.ts';
+import type { ReplicaPorts } from '../replica-selection.ts';
+import type { Commit } from './commit.ts';
+import type { Cohort } from './group-commit.ts';
 
 interface Backlog {
   /** The size of each commit, by ID. */

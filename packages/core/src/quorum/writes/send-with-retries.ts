@@ -1,6 +1,6 @@
 /** The loop around the retry rule (append-retry-rule.ts), for writers that keep no state of their own between sends. */
-import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import { type AppendBudget, type AppendSend, decideRetry, FIRST_SEND } from './append-retry-rule.js';
+import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
+import { type AppendBudget, type AppendSend, decideRetry, FIRST_SEND } from './append-retry-rule.ts';
 
 export interface RetryPolicy {
   /** Returns the retry budget. Called after each failed send. */

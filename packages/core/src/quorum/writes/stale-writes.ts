@@ -3,11 +3,11 @@
  * counter at or below which a replica accepts no new writes.) The replica has not stored them, and no hint may deliver
  * them.
  */
-import type { ErrorCode } from '../../errors/codes-and-http-statuses.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { Commit } from './commit.js';
-import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.js';
-import { countResponse } from './write-outcomes.js';
+import type { ErrorCode } from '../../errors/codes-and-http-statuses.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { Commit } from './commit.ts';
+import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.ts';
+import { countResponse } from './write-outcomes.ts';
 
 /** A replica's trim watermark or fence: it rejects writes to the partition at or below `upTo` with this code. */
 export interface RefusingMark {

@@ -6,8 +6,8 @@
  * The client checks the order of the versions too, and writes again what is out of order. So a turn that is forgotten
  * costs a refusal, and one that two clients share may cost a second version, but neither breaks the order.
  */
-import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.js';
-import type { PackedGroup } from '../../protocol/packed.js';
+import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
 
 /** Turns are 1 to this number. */
 export const TURN_MAX = 2 ** 30;

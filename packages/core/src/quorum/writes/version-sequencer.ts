@@ -15,10 +15,10 @@
  * of 7, commit 1 gets counter 8, and then commit 2 gets 9.
  */
 
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { lastDeadlineMs } from '../caller.js';
-import { majorityOf } from '../consistency-levels.js';
-import type { AssignedHeads } from './assigned-heads.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { lastDeadlineMs } from '../caller.ts';
+import { majorityOf } from '../consistency-levels.ts';
+import type { AssignedHeads } from './assigned-heads.ts';
 import {
   type Commit,
   giveVersions,
@@ -27,18 +27,18 @@ import {
   refuseGone,
   refuseUnreachable,
   takeVersionsBack,
-} from './commit.js';
-import { CounterRound, type FailedCohort, type HeadsRequest } from './counter-round.js';
+} from './commit.ts';
+import { CounterRound, type FailedCohort, type HeadsRequest } from './counter-round.ts';
 import {
   ALONE_AFTER_REFUSAL,
   ALONE_BEFORE_FAST_PATH,
   canUseFastPath,
   FastPathWrite,
-} from './fast-path-write.js';
-import { type Cohort, cohortsOf, partitionsOf, refuseWrite } from './group-commit.js';
-import { responseOf } from './write-outcomes.js';
-import { placeAgain } from './write-placement.js';
-import type { WritePorts } from './write-ports.js';
+} from './fast-path-write.ts';
+import { type Cohort, cohortsOf, partitionsOf, refuseWrite } from './group-commit.ts';
+import { responseOf } from './write-outcomes.ts';
+import { placeAgain } from './write-placement.ts';
+import type { WritePorts } from './write-ports.ts';
 
 /** A pause of this process that is longer than this may have made callers repeat their appends on another node. */
 export const LONG_PAUSE_MS = 250;

@@ -23,27 +23,27 @@
  * as sent. A commit that overlaps no other may skip the round: see fast-path-write.ts.
  */
 
-import { BufferViews } from '../../common/buffer-views.js';
-import { LIMITS } from '../../common/limits.js';
-import { assert } from '../../errors/assert.js';
-import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
-import type { ApplyResult } from '../../ports/store.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import { checkFrame } from '../../record/record.js';
-import { AssignedHeads } from './assigned-heads.js';
-import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.js';
-import { hintsFor } from './commit-hints.js';
-import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
-import type { FastPathWrite } from './fast-path-write.js';
-import { type Cohort, cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
-import { ReplicaBacklogs } from './replica-backlogs.js';
-import { countTooLate, type RefusingMark } from './stale-writes.js';
-import { VersionSequencer } from './version-sequencer.js';
-import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
-import { placeAgain } from './write-placement.js';
-import type { WritePorts } from './write-ports.js';
-import { WriteQueue, type WriteRequest } from './write-queue.js';
-import type { WriteOutcome } from './write-request.js';
+import { BufferViews } from '../../common/buffer-views.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { assert } from '../../errors/assert.ts';
+import { MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
+import type { ApplyResult } from '../../ports/store.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import { checkFrame } from '../../record/record.ts';
+import { AssignedHeads } from './assigned-heads.ts';
+import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.ts';
+import { hintsFor } from './commit-hints.ts';
+import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.ts';
+import type { FastPathWrite } from './fast-path-write.ts';
+import { type Cohort, cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.ts';
+import { ReplicaBacklogs } from './replica-backlogs.ts';
+import { countTooLate, type RefusingMark } from './stale-writes.ts';
+import { VersionSequencer } from './version-sequencer.ts';
+import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.ts';
+import { placeAgain } from './write-placement.ts';
+import type { WritePorts } from './write-ports.ts';
+import { WriteQueue, type WriteRequest } from './write-queue.ts';
+import type { WriteOutcome } from './write-request.ts';
 
 export class WriteCoordinator {
   readonly #ports: WritePorts;

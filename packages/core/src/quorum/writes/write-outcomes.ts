@@ -1,8 +1,8 @@
 /** Turns replica responses into write outcomes. The outcome of each cohort (group-commit.ts) is reported only once. */
-import type { ErrorCode } from '../../errors/codes-and-http-statuses.js';
-import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
-import type { Cohort } from './group-commit.js';
-import type { ReplicaResponse, WriteQuorum } from './write-quorum.js';
+import type { ErrorCode } from '../../errors/codes-and-http-statuses.ts';
+import { MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
+import type { Cohort } from './group-commit.ts';
+import type { ReplicaResponse, WriteQuorum } from './write-quorum.ts';
 
 /** Error codes that guarantee the replica stored nothing. UNREACHABLE means that nothing was sent. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([

@@ -2,11 +2,11 @@
  * Decides which replicas a write goes to and how many must acknowledge it. This is done when the write arrives, and
  * again in each new membership epoch.
  */
-import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../consistency-levels.js';
-import type { PendingWrite, WritePlacement } from './group-commit.js';
-import type { WritePorts } from './write-ports.js';
-import type { WriteOrder } from './write-request.js';
+import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
+import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../consistency-levels.ts';
+import type { PendingWrite, WritePlacement } from './group-commit.ts';
+import type { WritePorts } from './write-ports.ts';
+import type { WriteOrder } from './write-request.ts';
 
 /**
  * Returns the replicas and quorum size of a write. Throws TOO_FEW_NODES if the level needs more replicas than exist.

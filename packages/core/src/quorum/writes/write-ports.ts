@@ -3,11 +3,11 @@
  * calls of the coordinator's `on...` methods.
  */
 
-import type { ApplyResult, HintBatch } from '../../ports/store.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import type { ReplicaPorts } from '../replica-selection.js';
-import type { ReplicaSet } from '../replica-set.js';
-import type { HeadsRequest } from './counter-round.js';
+import type { ApplyResult, HintBatch } from '../../ports/store.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaSet } from '../replica-set.ts';
+import type { HeadsRequest } from './counter-round.ts';
 
 export interface WritePorts extends ReplicaPorts {
   /** The origin (the part after the counter) of the versions that this node assigns. Random, and new at each start. */

@@ -3,23 +3,23 @@
  * abandoned writes are dropped when they are dequeued.
  */
 
-import { BoundedQueue, tooMany } from '../../common/bounded-queue.js';
-import { BufferViews } from '../../common/buffer-views.js';
-import { LIMITS } from '../../common/limits.js';
-import { assert } from '../../errors/assert.js';
-import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import { itemAt, type PackedGroup } from '../../protocol/packed.js';
-import { isSerialPartition } from '../../record/partition-name.js';
-import { draftFloor, frameVersion } from '../../record/record.js';
-import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
-import type { WriteLevel } from '../consistency-levels.js';
-import { queueTimeMs } from '../replica-selection.js';
-import type { AssignedHeads } from './assigned-heads.js';
-import { CounterAdvanceLimit } from './counter-advance-limit.js';
-import { type PendingWrite, refuseWrite } from './group-commit.js';
-import { placeAgain, placementOf } from './write-placement.js';
-import type { WritePorts } from './write-ports.js';
-import { refusedWrite, type WriteOptions, type WriteOutcome } from './write-request.js';
+import { BoundedQueue, tooMany } from '../../common/bounded-queue.ts';
+import { BufferViews } from '../../common/buffer-views.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { assert } from '../../errors/assert.ts';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
+import { itemAt, type PackedGroup } from '../../protocol/packed.ts';
+import { isSerialPartition } from '../../record/partition-name.ts';
+import { draftFloor, frameVersion } from '../../record/record.ts';
+import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.ts';
+import type { WriteLevel } from '../consistency-levels.ts';
+import { queueTimeMs } from '../replica-selection.ts';
+import type { AssignedHeads } from './assigned-heads.ts';
+import { CounterAdvanceLimit } from './counter-advance-limit.ts';
+import { type PendingWrite, refuseWrite } from './group-commit.ts';
+import { placeAgain, placementOf } from './write-placement.ts';
+import type { WritePorts } from './write-ports.ts';
+import { refusedWrite, type WriteOptions, type WriteOutcome } from './write-request.ts';
 
 export interface WriteRequest extends Omit<WriteOptions, 'level'> {
   /**

@@ -20,7 +20,7 @@
  * before it is sent.
  */
 
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../errors/assert.ts';
 
 type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
 /** A replica's response to a write. `refused` proves that it stored nothing; after `failed` it may have the write. */

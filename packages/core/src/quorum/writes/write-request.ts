@@ -5,12 +5,12 @@
  * A group is written as a unit: its records get consecutive counters and share one outcome.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import { makeOrdinary } from '../../record/eraser.js';
-import { checkDraft } from '../../record/record.js';
-import type { WriteLevel } from '../consistency-levels.js';
+import { LIMITS } from '../../common/limits.ts';
+import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.ts';
+import type { PackedGroup } from '../../protocol/packed.ts';
+import { makeOrdinary } from '../../record/eraser.ts';
+import { checkDraft } from '../../record/record.ts';
+import type { WriteLevel } from '../consistency-levels.ts';
 
 /**
  * The orders that a write can ask for. With `real-time`, the coordinator first asks a majority of the replicas for

@@ -21,13 +21,13 @@
  * a million. The summaries settle the first, one pull settles the second, and the third is left to a session.
  */
 
-import { equalBytes } from '../../common/bytes.js';
-import { LIMITS } from '../../common/limits.js';
-import { ROW_BYTES } from '../../digest/kernel.js';
-import { assert } from '../../errors/assert.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.js';
-import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.js';
+import { equalBytes } from '../../common/bytes.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { ROW_BYTES } from '../../digest/kernel.ts';
+import { assert } from '../../errors/assert.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.ts';
+import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.ts';
 
 export interface RaisedMarks {
   readonly partition: string;

@@ -16,8 +16,8 @@
  * Every `nowMs` is from the monotonic clock.
  */
 
-import type { Job, PartitionLife } from '../../ports/stored/repair.js';
-import type { JobList } from './job-list.js';
+import type { Job, PartitionLife } from '../../ports/stored/repair.ts';
+import type { JobList } from './job-list.ts';
 
 /** Peers refuse a longer hold than their own value (hold-messages.ts), so raising it needs a feature flag. */
 export const CANCEL_HOLD_MS = 300_000;

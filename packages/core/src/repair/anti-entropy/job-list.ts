@@ -1,5 +1,5 @@
 /** A node's repair jobs, indexed by ID. Unfinished jobs are also indexed by partition. */
-import type { Job, JobStatus } from '../../ports/stored/repair.js';
+import type { Job, JobStatus } from '../../ports/stored/repair.ts';
 
 export class JobList {
   readonly #jobs = new Map<string, Job>();

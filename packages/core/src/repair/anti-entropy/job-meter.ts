@@ -2,9 +2,9 @@
  * Estimates the work that a job has left, and measures its rate. The estimate costs no message: it comes from the
  * record counts in the digests that the job compares anyway, and rises if the job finds more than they show.
  */
-import { rowCount } from '../../digest/row-count.js';
-import type { JobProgress } from './job-states.js';
-import { recordsOfRows } from './rows-of-records.js';
+import { rowCount } from '../../digest/row-count.ts';
+import type { JobProgress } from './job-states.ts';
+import { recordsOfRows } from './rows-of-records.ts';
 
 /** The records that this node and a peer have yet to receive from each other. */
 interface Missing {

@@ -1,7 +1,7 @@
 /** The order of repair jobs: a new job gets the priority of its reason, and the oldest of the highest priority runs first. */
 
-import type { Job, JobReason } from '../../ports/stored/repair.js';
-import { isJobDue } from './job-states.js';
+import type { Job, JobReason } from '../../ports/stored/repair.ts';
+import { isJobDue } from './job-states.ts';
 
 /** Jobs with a higher number go first. */
 export const JOB_PRIORITIES: Readonly<Record<JobReason, number>> = {

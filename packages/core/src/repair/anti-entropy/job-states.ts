@@ -16,8 +16,8 @@
  * PENDING with `left` = [C] and no attempt used. When C is back, the job runs again and becomes COMPLETED.
  */
 
-import { backoffMs } from '../../common/backoff.js';
-import type { Job } from '../../ports/stored/repair.js';
+import { backoffMs } from '../../common/backoff.ts';
+import type { Job } from '../../ports/stored/repair.ts';
 
 export interface JobProgress {
   readonly recordsCompared: number;

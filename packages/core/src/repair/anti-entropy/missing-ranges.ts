@@ -3,14 +3,14 @@
  * records are requested page by page, because identifying them first would cost more than it saves.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { allRows, type IndexRange, joinedRanges, rowSpan } from '../../digest/layout.js';
-import type { Store } from '../../ports/store.js';
-import { rangeOfCounters, versionsOfEntries } from '../../protocol/listing.js';
-import { type PackedGroup, packItems } from '../../protocol/packed.js';
-import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
-import { frameVersion } from '../../record/record.js';
-import { recordsOfRows } from './rows-of-records.js';
+import { LIMITS } from '../../common/limits.ts';
+import { allRows, type IndexRange, joinedRanges, rowSpan } from '../../digest/layout.ts';
+import type { Store } from '../../ports/store.ts';
+import { rangeOfCounters, versionsOfEntries } from '../../protocol/listing.ts';
+import { type PackedGroup, packItems } from '../../protocol/packed.ts';
+import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.ts';
+import { frameVersion } from '../../record/record.ts';
+import { recordsOfRows } from './rows-of-records.ts';
 
 /** The level of the digest rows that are compared to find missing ranges: one above the segments. */
 const LEVEL = 1;

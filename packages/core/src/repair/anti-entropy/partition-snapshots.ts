@@ -1,14 +1,14 @@
 /** A partition's records and summary, taken at one instant. Many small snapshots fit in one message. */
 
-import { LIMITS } from '../../common/limits.js';
-import { ROW_BYTES } from '../../digest/kernel.js';
-import { rowCount } from '../../digest/row-count.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { Store } from '../../ports/store.js';
-import { type PackedGroup, packItems } from '../../protocol/packed.js';
-import { PAGE_BYTES_MAX, type RangeStore } from '../../quorum/range-reads/serve-range-request.js';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
-import type { ReplicaSummary } from './session.js';
+import { LIMITS } from '../../common/limits.ts';
+import { ROW_BYTES } from '../../digest/kernel.ts';
+import { rowCount } from '../../digest/row-count.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { Store } from '../../ports/store.ts';
+import { type PackedGroup, packItems } from '../../protocol/packed.ts';
+import { PAGE_BYTES_MAX, type RangeStore } from '../../quorum/range-reads/serve-range-request.ts';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.ts';
+import type { ReplicaSummary } from './session.ts';
 
 export interface PartitionSnapshot {
   readonly records: PackedGroup;

@@ -13,9 +13,9 @@
  * listing. Trying a sketch therefore at most doubles the bytes.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { segmentCounters } from '../../digest/layout.js';
-import { LISTING_ENTRY_BYTES } from '../../protocol/listing.js';
+import { LIMITS } from '../../common/limits.ts';
+import { segmentCounters } from '../../digest/layout.ts';
+import { LISTING_ENTRY_BYTES } from '../../protocol/listing.ts';
 
 /** A segment whose rows differ, with the record counts from those rows. */
 export interface DifferingSegment {

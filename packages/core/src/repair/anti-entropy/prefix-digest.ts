@@ -3,10 +3,10 @@
  * a final partial segment uses the hashes in a listing.
  */
 
-import { type DigestKernel, INDEXED_ROW_BYTES, ROW_BYTES } from '../../digest/kernel.js';
-import { DIGEST_LAYOUT, rowSpan } from '../../digest/layout.js';
-import type { Store } from '../../ports/store.js';
-import { rangeOfCounters, rowOfEntries } from '../../protocol/listing.js';
+import { type DigestKernel, INDEXED_ROW_BYTES, ROW_BYTES } from '../../digest/kernel.ts';
+import { DIGEST_LAYOUT, rowSpan } from '../../digest/layout.ts';
+import type { Store } from '../../ports/store.ts';
+import { rangeOfCounters, rowOfEntries } from '../../protocol/listing.ts';
 
 /**
  * Returns the digest of the records up to `upTo` as a 24-byte row, or undefined if the last segment does not fit in one

@@ -1,4 +1,4 @@
-import { INDEXED_ROW_BYTES } from '../../digest/kernel.js';
+import { INDEXED_ROW_BYTES } from '../../digest/kernel.ts';
 
 /** The record count of each indexed row, by row index. */
 export function recordsOfRows(rows: Uint8Array): Map<number, number> {

@@ -13,20 +13,20 @@
  * Example: segments 3 and 9 differ. The peer lacks one of 250 records in 3, and all records in 9. A sketch of 3 yields
  * the one record, listings of 9 yield the others, and the round ends.
  */
-import type { DigestKernel } from '../../digest/kernel.js';
-import { rowSpan, segmentCounters } from '../../digest/layout.js';
-import { assert } from '../../errors/assert.js';
+import type { DigestKernel } from '../../digest/kernel.ts';
+import { rowSpan, segmentCounters } from '../../digest/layout.ts';
+import { assert } from '../../errors/assert.ts';
 import {
   LISTING_ENTRY_BYTES,
   type Listing,
   rangeOfCounters,
   type VersionRange,
-} from '../../protocol/listing.js';
-import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.js';
-import { mergeListings, type RangeReadResponse } from '../../quorum/range-reads/merge-listings.js';
-import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js';
-import { SegmentSketch, type SketchStep } from './segment-sketch.js';
-import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
+} from '../../protocol/listing.ts';
+import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.ts';
+import { mergeListings, type RangeReadResponse } from '../../quorum/range-reads/merge-listings.ts';
+import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.ts';
+import { SegmentSketch, type SketchStep } from './segment-sketch.ts';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.ts';
 
 /** The input that comparing segments needs from the replicas. */
 export type CompareStep =

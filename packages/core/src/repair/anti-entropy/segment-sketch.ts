@@ -32,14 +32,14 @@
  * are transferred and the store keeps the winner.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { CELL_BYTES, type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.js';
-import { type IndexRange, joinedRanges, rowIndexOf } from '../../digest/layout.js';
-import { toMendlogError } from '../../errors/mendlog-error.js';
-import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
-import { type SketchPlan, symbolsAfter } from './plan-diff.js';
-import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
-import { SketchDecoder, type SketchItem } from './sketch-decoder.js';
+import { LIMITS } from '../../common/limits.ts';
+import { CELL_BYTES, type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.ts';
+import { type IndexRange, joinedRanges, rowIndexOf } from '../../digest/layout.ts';
+import { toMendlogError } from '../../errors/mendlog-error.ts';
+import { hasPrefix, type RecordItem } from '../../protocol/record-items.ts';
+import { type SketchPlan, symbolsAfter } from './plan-diff.ts';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.ts';
+import { SketchDecoder, type SketchItem } from './sketch-decoder.ts';
 
 export type SketchStep =
   /** Read the local records of these segments with heldRecords(). */

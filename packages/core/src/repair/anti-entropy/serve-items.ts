@@ -4,13 +4,13 @@
  * the index but cannot be read is corrupt.
  */
 
-import { groupValues } from '../../common/collections.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { LISTING_ENTRY_BYTES } from '../../protocol/listing.js';
-import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
-import { framesOf, type RangeStore } from '../../quorum/range-reads/serve-range-request.js';
-import { readCounter, readVersion, VERSION_BYTES, type Version } from '../../record/version.js';
-import { entriesNear } from '../copying/held-versions.js';
+import { groupValues } from '../../common/collections.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { LISTING_ENTRY_BYTES } from '../../protocol/listing.ts';
+import { hasPrefix, type RecordItem } from '../../protocol/record-items.ts';
+import { framesOf, type RangeStore } from '../../quorum/range-reads/serve-range-request.ts';
+import { readCounter, readVersion, VERSION_BYTES, type Version } from '../../record/version.ts';
+import { entriesNear } from '../copying/held-versions.ts';
 
 export interface ItemsResponse {
   readonly frames: readonly Uint8Array[];

@@ -5,18 +5,18 @@
  * to decode.
  */
 
-import { LIMITS } from '../../common/limits.js';
-import { CELL_BYTES, type DigestKernel, ROW_BYTES, symbolsBytesMax, TAG_BYTES } from '../../digest/kernel.js';
-import { type IndexRange, segmentCounters } from '../../digest/layout.js';
-import type { Store } from '../../ports/store.js';
+import { LIMITS } from '../../common/limits.ts';
+import { CELL_BYTES, type DigestKernel, ROW_BYTES, symbolsBytesMax, TAG_BYTES } from '../../digest/kernel.ts';
+import { type IndexRange, segmentCounters } from '../../digest/layout.ts';
+import type { Store } from '../../ports/store.ts';
 import {
   LISTING_ENTRY_BYTES,
   rangeBehind,
   rangeOfCounters,
   tagsOfEntries,
   type VersionRange,
-} from '../../protocol/listing.js';
-import { readCounter } from '../../record/version.js';
+} from '../../protocol/listing.ts';
+import { readCounter } from '../../record/version.ts';
 
 /** The segments of a partition to read, as inclusive, non-overlapping ranges of segment indexes. */
 export interface HeldRequest {

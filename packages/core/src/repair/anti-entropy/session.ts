@@ -34,19 +34,19 @@
  * remainder. A root, row or listing outside the request ends the session with MALFORMED.
  */
 
-import { equalBytes } from '../../common/bytes.js';
-import { LIMITS } from '../../common/limits.js';
-import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.js';
-import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange } from '../../digest/layout.js';
-import { rowCount } from '../../digest/row-count.js';
-import { assert } from '../../errors/assert.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { Listing } from '../../protocol/listing.js';
-import type { RecordItem } from '../../protocol/record-items.js';
-import type { DifferingSegment } from './plan-diff.js';
-import { recordsOfRows } from './rows-of-records.js';
-import { type CompareStep, type RoundStep, SegmentRound } from './segment-round.js';
-import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
+import { equalBytes } from '../../common/bytes.ts';
+import { LIMITS } from '../../common/limits.ts';
+import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.ts';
+import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange } from '../../digest/layout.ts';
+import { rowCount } from '../../digest/row-count.ts';
+import { assert } from '../../errors/assert.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { Listing } from '../../protocol/listing.ts';
+import type { RecordItem } from '../../protocol/record-items.ts';
+import type { DifferingSegment } from './plan-diff.ts';
+import { recordsOfRows } from './rows-of-records.ts';
+import { type CompareStep, type RoundStep, SegmentRound } from './segment-round.ts';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.ts';
 
 /** Summarises a replica's partition: a 24-byte root digest and the trim and purge watermarks. */
 export interface ReplicaSummary {

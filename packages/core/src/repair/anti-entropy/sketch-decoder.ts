@@ -8,10 +8,10 @@
  * that never lets the decoding complete.
  */
 
-import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH } from '../../digest/kernel.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
-import { messageOf, nameOf } from '../../errors/thrown.js';
-import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.js';
+import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH } from '../../digest/kernel.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import { messageOf, nameOf } from '../../errors/thrown.ts';
+import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.ts';
 
 /** A record that only one side has. */
 export interface SketchItem extends RecordItem {

@@ -24,8 +24,8 @@
  *
  * Every replica must take part. One that has purged less than the others catches up first.
  */
-import { equalBytes } from '../../common/bytes.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
+import { equalBytes } from '../../common/bytes.ts';
+import { MendlogError } from '../../errors/mendlog-error.ts';
 
 /**
  * A replica's fence (it rejects writes up to this counter) and purge watermark (it has removed tombstones up to it).

@@ -3,7 +3,7 @@
  * the next page waits until the rate allows for it. An operator's override of the limit spreads with heartbeats, so it
  * also reaches the node that needs it most: one that was down when it was set.
  */
-import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
+import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.ts';
 
 export interface RateOverride {
   /** The rate limit. 0 is no limit. Null returns each node to its setting. */

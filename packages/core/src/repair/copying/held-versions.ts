@@ -1,14 +1,14 @@
 /** Looks up which records a replica holds, from its index alone. */
-import { joinedRanges } from '../../digest/layout.js';
-import type { Store } from '../../ports/store.js';
+import { joinedRanges } from '../../digest/layout.ts';
+import type { Store } from '../../ports/store.ts';
 import {
   type Listing,
   rangeBehind,
   rangeOfCounters,
   type VersionRange,
   versionsOfEntries,
-} from '../../protocol/listing.js';
-import { formatVersion, type Version } from '../../record/version.js';
+} from '../../protocol/listing.ts';
+import { formatVersion, type Version } from '../../record/version.ts';
 
 /** Counters this close are looked up together, since a listing's overhead equals about twenty entries. */
 const NEAR_COUNTERS = 16;

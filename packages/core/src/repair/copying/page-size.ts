@@ -1,5 +1,5 @@
 /** Sizes the pages of a transfer from how long earlier ones took, so that a lost connection wastes about a second. */
-import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
+import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.ts';
 
 /** The size of the first page: one second at 1 Mbit/s. */
 const FIRST_BYTES = 128 * 1024;

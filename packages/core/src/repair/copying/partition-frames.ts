@@ -1,9 +1,9 @@
 /** Cuts records of several partitions into pages. */
 
-import { LIMITS } from '../../common/limits.js';
-import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.js';
-import { FRAME_VERSION_AT } from '../../record/record.js';
-import { VERSION_BYTES } from '../../record/version.js';
+import { LIMITS } from '../../common/limits.ts';
+import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.ts';
+import { FRAME_VERSION_AT } from '../../record/record.ts';
+import { VERSION_BYTES } from '../../record/version.ts';
 
 export interface PartitionFrame {
   readonly partition: string;

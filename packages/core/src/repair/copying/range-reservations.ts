@@ -4,7 +4,7 @@
  * harmless. So they are kept in memory, and expire if their owner dies or hangs. A reservation is granted whole or not
  * at all, and its owner waits for no other reservation before releasing it, so there is no deadlock.
  */
-import type { IndexRange } from '../../digest/layout.js';
+import type { IndexRange } from '../../digest/layout.ts';
 
 /** The reserved range of counters in each partition. */
 export type ReservedRanges = ReadonlyMap<string, IndexRange>;

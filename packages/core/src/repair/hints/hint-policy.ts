@@ -17,8 +17,8 @@
  * node stays down for three hours, the hint expires.
  */
 
-import { backoffMs } from '../../common/backoff.js';
-import type { HintState } from '../../ports/stored/repair.js';
+import { backoffMs } from '../../common/backoff.ts';
+import type { HintState } from '../../ports/stored/repair.ts';
 
 export interface HintPolicy {
   readonly expiryMs: number;

@@ -1,10 +1,10 @@
 /** Functions on the records that a hint refers to or carries. */
-import { MendlogError } from '../../errors/mendlog-error.js';
-import type { HintBatch } from '../../ports/store.js';
-import { decodePacked, encodePacked, itemsOf, packItems } from '../../protocol/packed.js';
-import { checkPartitionName } from '../../record/partition-name.js';
-import { checkFrame, frameVersion } from '../../record/record.js';
-import { formatVersion, readVersion, VERSION_BYTES, type Version } from '../../record/version.js';
+import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { HintBatch } from '../../ports/store.ts';
+import { decodePacked, encodePacked, itemsOf, packItems } from '../../protocol/packed.ts';
+import { checkPartitionName } from '../../record/partition-name.ts';
+import { checkFrame, frameVersion } from '../../record/record.ts';
+import { formatVersion, readVersion, VERSION_BYTES, type Version } from '../../record/version.ts';
 
 export function hintedRecords({ groups }: HintBatch): number {
   return groups.reduce((sum, { versions }) => sum + versions.length / VERSION_BYTES, 0);

@@ -3,8 +3,8 @@
  * is being discarded never blocks later ones. One that has failed before is sent alone, so that it cannot
  * make others fail.
  */
-import type { StoredHintBatch } from '../../ports/store.js';
-import { decideHint, type HintPolicy } from './hint-policy.js';
+import type { StoredHintBatch } from '../../ports/store.ts';
+import { decideHint, type HintPolicy } from './hint-policy.ts';
 
 export interface ReplayPlan {
   /** Hints to discard without replay. */

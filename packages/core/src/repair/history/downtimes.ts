@@ -2,7 +2,7 @@
  * A downtime is a `node-down` entry that a node records about itself when it starts. It matters only where no peer
  * saw the whole outage, above all when every node was down.
  */
-import { endOf, type HistoryEntry, NEAR_MS, ofKind } from './entries.js';
+import { endOf, type HistoryEntry, NEAR_MS, ofKind } from './entries.ts';
 
 /** The values of a downtime's `reason`. After a crash, the downtime starts at the node's last sign of life. */
 export const DOWNTIME_REASONS = { stopped: 'stopped', crashed: 'crashed' } as const;

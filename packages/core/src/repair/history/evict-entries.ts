@@ -2,8 +2,8 @@
  * Chooses the entries that a full healing history keeps. It keeps whole incidents: first the ongoing and the newest,
  * and then the most serious.
  */
-import { type EntryKind, endOf, type HistoryEntry } from './entries.js';
-import { groupEntries } from './group-entries.js';
+import { type EntryKind, endOf, type HistoryEntry } from './entries.ts';
+import { groupEntries } from './group-entries.ts';
 
 const DAY_MS = 86_400_000;
 /** The extra weight of an entry of GRAVE_KINDS. One record weighs 1, and one second of an outage weighs 10. */

@@ -3,7 +3,7 @@
  * equal, or nothing more happens. Pauses, erasures, corruption and an outage of all nodes are incidents of their own.
  */
 
-import { isSharedDowntime } from './downtimes.js';
+import { isSharedDowntime } from './downtimes.ts';
 import {
   endOf,
   follows,
@@ -14,8 +14,8 @@ import {
   needsProof,
   ofKind,
   pairOf,
-} from './entries.js';
-import { isConsequence, isOwed, missedIn, partOwedTo, remainderOf } from './owed-records.js';
+} from './entries.ts';
+import { isConsequence, isOwed, missedIn, partOwedTo, remainderOf } from './owed-records.ts';
 
 /**
  * The most entries by one observer in an incident. A node that keeps failing makes several incidents, so that each

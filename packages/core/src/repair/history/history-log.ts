@@ -10,8 +10,8 @@ import {
   shifted,
   totalOf,
   withCounts,
-} from './entries.js';
-import { entriesToKeep } from './evict-entries.js';
+} from './entries.ts';
+import { entriesToKeep } from './evict-entries.ts';
 
 export const HISTORY_ENTRIES_MAX = 600;
 /** The number of entries that an eviction keeps. It is well below HISTORY_ENTRIES_MAX, so evictions are rare. */

@@ -10,9 +10,9 @@ import {
   needsProof,
   ofKind,
   totalOf,
-} from './entries.js';
-import { groupEntries } from './group-entries.js';
-import { entrySentence, incidentSentences } from './sentences.js';
+} from './entries.ts';
+import { groupEntries } from './group-entries.ts';
+import { entrySentence, incidentSentences } from './sentences.ts';
 
 export const INCIDENT_KINDS = [
   'outage',

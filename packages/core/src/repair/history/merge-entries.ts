@@ -1,6 +1,6 @@
 /** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
 
-import { isDowntime } from './downtimes.js';
+import { isDowntime } from './downtimes.ts';
 import {
   awaitingProof,
   endOf,
@@ -10,7 +10,7 @@ import {
   NODE_LEFT,
   ofKind,
   shifted,
-} from './entries.js';
+} from './entries.ts';
 
 /**
  * Merges the nodes' histories, keeping the newest revision of each entry. `responses` has the entries of each node that

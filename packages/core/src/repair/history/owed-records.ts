@@ -2,7 +2,7 @@
  * Divides deliveries and dropped hints among the unrepaired incidents of one node. The hints of each incident say how
  * many records of which partitions it is owed.
  */
-import { type HistoryEntry, isDelivery, ofKind, type PartitionCount, totalOf } from './entries.js';
+import { type HistoryEntry, isDelivery, ofKind, type PartitionCount, totalOf } from './entries.ts';
 
 type Entries = readonly HistoryEntry[];
 

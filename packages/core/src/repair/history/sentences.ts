@@ -1,6 +1,6 @@
 /** Describes history entries and incidents in English sentences, which claim no more than the entries show. */
 
-import { isCrash, isOfAllNodes, isSharedDowntime } from './downtimes.js';
+import { isCrash, isOfAllNodes, isSharedDowntime } from './downtimes.ts';
 import {
   type EntryKind,
   endOf,
@@ -13,8 +13,8 @@ import {
   ofKind,
   periodsOf,
   totalOf,
-} from './entries.js';
-import { counted, duration, listed, number } from './phrases.js';
+} from './entries.ts';
+import { counted, duration, listed, number } from './phrases.ts';
 
 type Entries = readonly HistoryEntry[];
 

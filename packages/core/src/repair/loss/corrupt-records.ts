@@ -1,7 +1,7 @@
 /** Keeps a node's loss entry for corrupt records (loss-entry.ts) in step with the damaged blocks of its store. */
-import type { DamagedBlock } from '../../ports/store-extensions.js';
-import { type LossEntry, type LostRange, lossEntry, withLossEntry } from './loss-entry.js';
-import { corruptionId } from './loss-ids.js';
+import type { DamagedBlock } from '../../ports/store-extensions.ts';
+import { type LossEntry, type LostRange, lossEntry, withLossEntry } from './loss-entry.ts';
+import { corruptionId } from './loss-ids.ts';
 
 export interface CorruptionState {
   readonly nowMs: number;

@@ -2,7 +2,7 @@
  * All nodes keep copies of each other's losses, so that replacing or removing the node with the bad disk does not clear
  * the report. A loss only ever goes from open to closed, so the copies agree in whatever order they are exchanged.
  */
-import { isOpenLoss, LOSS_ENTRIES_MAX, type LossEntry, type NodeLoss, withLossEntry } from './loss-entry.js';
+import { isOpenLoss, LOSS_ENTRIES_MAX, type LossEntry, type NodeLoss, withLossEntry } from './loss-entry.ts';
 
 /**
  * Whether peers keep a copy of this loss. They do not while it is undecided (`recovering`), nor for corrupt records,

@@ -2,7 +2,7 @@
  * The identity of a cluster is the set of stores that founded it. Any two majorities of the same stores intersect, so
  * founders need no agreement: identities that share a store belong to one cluster, and are merged on contact.
  */
-import type { ClusterIdentity, UndoneWindow } from '../../ports/stored/recovery.js';
+import type { ClusterIdentity, UndoneWindow } from '../../ports/stored/recovery.ts';
 
 /** What a node reports to its peers about the lineage of its store. */
 export interface IdentityReport {

@@ -24,10 +24,10 @@
  * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
 
-import type { VoteNote } from '../../ports/stored/recovery.js';
-import { majorityOf } from '../../quorum/consistency-levels.js';
-import { CatchUp, type ComparedPage } from './catch-up.js';
-import type { HandshakeRequest, HandshakeResponse } from './recovery-marker.js';
+import type { VoteNote } from '../../ports/stored/recovery.ts';
+import { majorityOf } from '../../quorum/consistency-levels.ts';
+import { CatchUp, type ComparedPage } from './catch-up.ts';
+import type { HandshakeRequest, HandshakeResponse } from './recovery-marker.ts';
 
 export interface RecoveryPorts {
   readonly self: string;

@@ -3,7 +3,7 @@
  * Peers remember the last position that they saw. One that is not in the store's own lineage proves that the directory
  * was rolled back, or is a copy that has diverged.
  */
-import type { StorePosition } from '../../ports/stored/recovery.js';
+import type { StorePosition } from '../../ports/stored/recovery.ts';
 
 export interface StoreRun {
   readonly id: string;

@@ -1,7 +1,7 @@
 /** Fits a small binary tree over a range of counters. Each branch is the sum of the stored digest rows below it. */
-import { packIndexedRows, unpackIndexedRows } from '../../digest/indexed-rows.js';
-import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.js';
-import { allRows, DIGEST_LAYOUT, type IndexRange, rowSpan } from '../../digest/layout.js';
+import { packIndexedRows, unpackIndexedRows } from '../../digest/indexed-rows.ts';
+import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.ts';
+import { allRows, DIGEST_LAYOUT, type IndexRange, rowSpan } from '../../digest/layout.ts';
 
 export interface TreeShape {
   readonly depth: number;

@@ -2,9 +2,9 @@
  * A gap is the records of a range that one replica holds and another lacks. Writes, overwrites and trims in flight open
  * gaps too, but those close, so a record counts as missing only if it is in a gap in each of several comparisons.
  */
-import type { IndexRange } from '../../digest/layout.js';
-import { LISTING_ENTRY_BYTES, type Listing } from '../../protocol/listing.js';
-import { readCounter, readVersion, type Version } from '../../record/version.js';
+import type { IndexRange } from '../../digest/layout.ts';
+import { LISTING_ENTRY_BYTES, type Listing } from '../../protocol/listing.ts';
+import { readCounter, readVersion, type Version } from '../../record/version.ts';
 
 export interface Gap {
   readonly heldBy: string;

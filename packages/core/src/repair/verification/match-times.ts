@@ -2,7 +2,7 @@
  * Tracks how recently the divergence detector has confirmed that the peers hold this replica's records. A match shows
  * only that a peer has at least these records, so replicas are equal as of the earliest time that all of them report.
  */
-import type { ReplicaVerdict } from '../anti-entropy/unverified-partitions.js';
+import type { ReplicaVerdict } from '../anti-entropy/unverified-partitions.ts';
 
 export interface Matched {
   /** The peers have everything that this replica held this long ago, in every partition that is not in `behind`. */

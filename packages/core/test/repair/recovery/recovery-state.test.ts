@@ -1,8 +1,8 @@
 // A new cluster is in sync immediately. A new store in an existing cluster must catch up first.
 import { describe, expect, test } from 'vitest';
-import { COMPARED_PAGE_MAX } from '../../../src/repair/recovery/catch-up.js';
-import type { HandshakeResponse } from '../../../src/repair/recovery/recovery-marker.js';
-import { HeldRecovery } from './fake-recovery-ports.js';
+import { COMPARED_PAGE_MAX } from '../../../src/repair/recovery/catch-up.ts';
+import type { HandshakeResponse } from '../../../src/repair/recovery/recovery-marker.ts';
+import { HeldRecovery } from './fake-recovery-ports.ts';
 
 const BEATS_FOR_ALL = 4;
 const stranger = (node: string): HandshakeResponse => ({

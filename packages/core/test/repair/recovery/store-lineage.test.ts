@@ -2,14 +2,14 @@
 // whether two nodes belong to one cluster.
 
 import { expect, test } from 'vitest';
-import type { ClusterIdentity } from '../../../src/ports/stored/recovery.js';
+import type { ClusterIdentity } from '../../../src/ports/stored/recovery.ts';
 import {
   clusterRelation,
   FOUNDERS_MAX,
   mergeIdentities,
   UNDONE_MAX,
-} from '../../../src/repair/recovery/cluster-identity.js';
-import { hasPassed, RUNS_MAX } from '../../../src/repair/recovery/store-lineage.js';
+} from '../../../src/repair/recovery/cluster-identity.ts';
+import { hasPassed, RUNS_MAX } from '../../../src/repair/recovery/store-lineage.ts';
 
 test('store lineage: a position is valid up to the end of the run it belongs to', () => {
   const runs = [

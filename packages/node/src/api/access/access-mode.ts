@@ -7,10 +7,10 @@
  * others.
  */
 import { MendlogError } from '@mendlog/core';
-import { ThrottledLog } from '../../common/throttled-log.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { RefusedCallers } from '../../protocol/node-status.js';
+import { ThrottledLog } from '../../common/throttled-log.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
+import type { RefusedCallers } from '../../protocol/node-status.ts';
 
 /** `open`: requests without a token have full access. `tokens`: they are rejected. */
 export type AccessMode = 'open' | 'tokens';

@@ -1,9 +1,9 @@
 /** Audit log: records the caller and outcome of each change to tokens, partitions or cluster state. */
 
 import { toMendlogError } from '@mendlog/core';
-import { AUDIT_MESSAGE, type Log } from '../../common/log.js';
-import type { Audit } from '../../protocol/call-policy.js';
-import type { Identity } from '../../protocol/identity.js';
+import { AUDIT_MESSAGE, type Log } from '../../common/log.ts';
+import type { Audit } from '../../protocol/call-policy.ts';
+import type { Identity } from '../../protocol/identity.ts';
 
 interface AuditedCall {
   readonly path: string;

@@ -9,10 +9,10 @@
 import { MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { OWNER_PROOF, ownerProof } from '@mendlog/transport/psk';
-import { tokenIdOf } from '../../cluster/tokens/token-format.js';
-import type { TokenStore } from '../../cluster/tokens/token-store.js';
-import type { TokenSync } from '../../cluster/tokens/token-sync.js';
-import { carriesToken } from '../../common/cluster-secret.js';
+import { tokenIdOf } from '../../cluster/tokens/token-format.ts';
+import type { TokenStore } from '../../cluster/tokens/token-store.ts';
+import type { TokenSync } from '../../cluster/tokens/token-sync.ts';
+import { carriesToken } from '../../common/cluster-secret.ts';
 import {
   ANYONE,
   type Identity,
@@ -21,12 +21,12 @@ import {
   needsToken,
   OWNER,
   PEER,
-} from '../../protocol/identity.js';
-import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
-import type { AccessMode, ClusterAccess } from './access-mode.js';
-import { identityOfLogin, type Login } from './login.js';
-import { notSynced } from './token-lease.js';
-import type { TokenRefusals } from './token-refusals.js';
+} from '../../protocol/identity.ts';
+import { SERVER_DEFAULTS } from '../../settings/server-settings.ts';
+import type { AccessMode, ClusterAccess } from './access-mode.ts';
+import { identityOfLogin, type Login } from './login.ts';
+import { notSynced } from './token-lease.ts';
+import type { TokenRefusals } from './token-refusals.ts';
 
 export interface AuthenticatorOptions {
   readonly cluster: ClusterAccess;

@@ -7,7 +7,7 @@ import { MendlogError } from '@mendlog/core';
 import type { Grants } from '@mendlog/core/cluster';
 import { grantShape, NamePrefix, TokenName } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import { type Identity, identityOf } from '../../protocol/identity.js';
+import { type Identity, identityOf } from '../../protocol/identity.ts';
 
 const GrantedAccess = z.strictObject({
   /**

@@ -4,8 +4,8 @@
  */
 import type { DigestKernel } from '@mendlog/core';
 import type { ServerPsk } from '@mendlog/transport/psk';
-import { connectionKey, type PeerKey } from '../../common/cluster-secret.js';
-import type { AuthenticatorOptions } from './authentication.js';
+import { connectionKey, type PeerKey } from '../../common/cluster-secret.ts';
+import type { AuthenticatorOptions } from './authentication.ts';
 
 interface Credentials {
   readonly keys: readonly [PeerKey, ...PeerKey[]];

@@ -3,8 +3,8 @@
  */
 import type { TokenEntry } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import { ThrottledLog } from '../../common/throttled-log.js';
+import type { Log } from '../../common/log.ts';
+import { ThrottledLog } from '../../common/throttled-log.ts';
 
 export class TokenRefusals {
   readonly #log: ThrottledLog;

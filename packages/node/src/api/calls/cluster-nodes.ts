@@ -1,11 +1,11 @@
 /** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
 import { type ErrorShape, MendlogError, toMendlogError, unlessUnreachable } from '@mendlog/core';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
-import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.js';
-import type { ReplicaCalls } from './replica-calls.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { Placement } from '../../peers/placement.ts';
+import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.ts';
+import type { ReplicaCalls } from './replica-calls.ts';
 
 export interface AllResponses<Result> {
   /** The responses, in the order of `peers.nodeIds`. */

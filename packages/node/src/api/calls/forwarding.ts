@@ -1,16 +1,16 @@
 /** Derives the handlers that forward a call from the `route` of its declaration. */
 
 import type { Mutation, Query } from '@mendlog/transport/calls';
-import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import { type NamesPartition, partitionIn, type Route } from '../../protocol/call-policy.js';
-import { originalCallerOf } from '../../protocol/identity.js';
-import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { rerouted } from '../../quorum/reroute.js';
-import type { Replica } from '../../replica/replica-lifecycle.js';
-import type { Nodes } from './cluster-nodes.js';
-import type { CallTable, HandlersOf } from './handler-table.js';
-import { entryOf, type NamedCall, type SomeHandlers, withDerivedHandlers } from './handler-table.js';
-import type { ReplicaCalls } from './replica-calls.js';
+import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import { type NamesPartition, partitionIn, type Route } from '../../protocol/call-policy.ts';
+import { originalCallerOf } from '../../protocol/identity.ts';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
+import { rerouted } from '../../quorum/reroute.ts';
+import type { Replica } from '../../replica/replica-lifecycle.ts';
+import type { Nodes } from './cluster-nodes.ts';
+import type { CallTable, HandlersOf } from './handler-table.ts';
+import { entryOf, type NamedCall, type SomeHandlers, withDerivedHandlers } from './handler-table.ts';
+import type { ReplicaCalls } from './replica-calls.ts';
 
 /** Returns the partition whose coordinator receives a call. */
 function destinationOf(route: Exclude<Route, 'local'>, input: unknown): string {

@@ -1,9 +1,9 @@
 /** The declarations and handlers of a process, indexed for dispatch. */
 
-import type { Handlers, HandlersWith } from '../../protocol/handler-types.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { Declaration, HandlerTable } from './call-pipeline.js';
-import type { ReplicaBinaryCalls, ReplicaJsonCalls } from './replica-calls.js';
+import type { Handlers, HandlersWith } from '../../protocol/handler-types.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { Declaration, HandlerTable } from './call-pipeline.ts';
+import type { ReplicaBinaryCalls, ReplicaJsonCalls } from './replica-calls.ts';
 
 /** Declared calls, grouped by subject. */
 export type CallTable<Declared = Declaration> = Readonly<

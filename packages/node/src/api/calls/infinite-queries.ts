@@ -1,8 +1,8 @@
 /** Accepts the input of tRPC's infinite queries, which add `direction` and may begin with a `cursor` of null. */
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { isObject } from '../../common/is-object.js';
-import type { Declaration } from './call-pipeline.js';
+import { isObject } from '../../common/is-object.ts';
+import type { Declaration } from './call-pipeline.ts';
 
 /** Whether tRPC's clients offer an infinite query for this call. */
 export function isPaged({ type, input }: Declaration): boolean {

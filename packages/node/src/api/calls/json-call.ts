@@ -12,7 +12,7 @@ import {
   policyOf,
   type Route,
   type Scope,
-} from '../../protocol/call-policy.js';
+} from '../../protocol/call-policy.ts';
 import {
   admitRequest,
   type CallContext,
@@ -20,9 +20,9 @@ import {
   type Guard,
   handleAdmitted,
   t,
-} from './call-pipeline.js';
-import { trpcCodeOf } from './error-shape.js';
-import { isPaged, pageInputOf } from './infinite-queries.js';
+} from './call-pipeline.ts';
+import { trpcCodeOf } from './error-shape.ts';
+import { isPaged, pageInputOf } from './infinite-queries.ts';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 /** A REST route: an HTTP method and a path, in which `:name` stands for one path segment. */

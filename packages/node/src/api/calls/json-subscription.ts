@@ -3,11 +3,11 @@
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
-import { type DeclaredPolicy, policyOf } from '../../protocol/call-policy.js';
-import { abandonmentOf } from '../../protocol/request-caller.js';
-import { type CallContext, t } from './call-pipeline.js';
-import { handleTrpc, type JsonCall, neverCalled, type TrpcCall, trpcErrorOf } from './json-call.js';
-import { jsonBytesOf } from './value-sizes.js';
+import { type DeclaredPolicy, policyOf } from '../../protocol/call-policy.ts';
+import { abandonmentOf } from '../../protocol/request-caller.ts';
+import { type CallContext, t } from './call-pipeline.ts';
+import { handleTrpc, type JsonCall, neverCalled, type TrpcCall, trpcErrorOf } from './json-call.ts';
+import { jsonBytesOf } from './value-sizes.ts';
 
 /** The events of a subscription. A subscriber resumes by passing the last event's `id` as `lastEventId`. */
 type Events<Data> = AsyncIterable<{ readonly id: string; readonly data: Data }>;

@@ -1,6 +1,6 @@
 /** Restricts the calls that a node serves while it waits to be added to the cluster, and after it was removed. */
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { CallPolicy } from '../../protocol/call-policy.js';
+import type { MembershipView } from '../../peers/membership-view.ts';
+import type { CallPolicy } from '../../protocol/call-policy.ts';
 
 /**
  * Throws UNAVAILABLE if this node's membership state does not allow a call with this `servedBy` policy. A removed node

@@ -1,28 +1,28 @@
 /** The handlers of the replica's calls for clients, on a node. */
 
-import { partitionUpdates } from '../../replica/partition-updates.js';
-import type { NodeReports } from '../../replica/peer-handlers/status-handlers.js';
-import type { Replica } from '../../replica/replica-lifecycle.js';
-import { currentHead } from '../../replica/tails/tails.js';
-import type { ClusterAccess } from '../access/access-mode.js';
-import { batchHandlers } from './batches/handlers.js';
-import type { ClusterSources } from './cluster/handlers.js';
-import { clusterOnNode } from './cluster/handlers.js';
-import type { ReplicaHandlers } from './handler-table.js';
-import { healingOnNode } from './healing/handlers.js';
-import { hintsOnNode } from './hints/handlers.js';
-import { clusterJobs } from './jobs/cluster-jobs.js';
-import { jobsOnNode } from './jobs/handlers.js';
-import { membershipHandlers } from './membership/handlers.js';
-import { merkleOnNode } from './merkle/handlers.js';
-import { partitionsOnNode } from './partitions/handlers.js';
-import { processHandlers } from './processes/handlers.js';
-import { proofOnNode } from './proof/handlers.js';
-import { relayHandlers } from './relay/handlers.js';
-import type { RelayedTails } from './relay/relayed-tails.js';
-import type { ReplicaCalls } from './replica-calls.js';
-import { tokenHandlers } from './tokens/handlers.js';
-import { transferOnNode } from './transfer/handlers.js';
+import { partitionUpdates } from '../../replica/partition-updates.ts';
+import type { NodeReports } from '../../replica/peer-handlers/status-handlers.ts';
+import type { Replica } from '../../replica/replica-lifecycle.ts';
+import { currentHead } from '../../replica/tails/tails.ts';
+import type { ClusterAccess } from '../access/access-mode.ts';
+import { batchHandlers } from './batches/handlers.ts';
+import type { ClusterSources } from './cluster/handlers.ts';
+import { clusterOnNode } from './cluster/handlers.ts';
+import type { ReplicaHandlers } from './handler-table.ts';
+import { healingOnNode } from './healing/handlers.ts';
+import { hintsOnNode } from './hints/handlers.ts';
+import { clusterJobs } from './jobs/cluster-jobs.ts';
+import { jobsOnNode } from './jobs/handlers.ts';
+import { membershipHandlers } from './membership/handlers.ts';
+import { merkleOnNode } from './merkle/handlers.ts';
+import { partitionsOnNode } from './partitions/handlers.ts';
+import { processHandlers } from './processes/handlers.ts';
+import { proofOnNode } from './proof/handlers.ts';
+import { relayHandlers } from './relay/handlers.ts';
+import type { RelayedTails } from './relay/relayed-tails.ts';
+import type { ReplicaCalls } from './replica-calls.ts';
+import { tokenHandlers } from './tokens/handlers.ts';
+import { transferOnNode } from './transfer/handlers.ts';
 
 export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' | 'partitionSizes'> {
   readonly relayedTails: RelayedTails;

@@ -1,21 +1,21 @@
 /** The calls that a node serves without any extension, grouped by subject. */
 
-import type { CallsOf } from '../../protocol/handler-types.js';
-import { peer } from '../../protocol/peer-procedures.js';
-import { batches } from './batches/procedures.js';
-import { cluster } from './cluster/procedures.js';
-import { healing } from './healing/procedures.js';
-import { hints } from './hints/procedures.js';
-import { antiEntropy, jobs } from './jobs/procedures.js';
-import { membership } from './membership/procedures.js';
-import { merkle } from './merkle/procedures.js';
-import { partitions } from './partitions/procedures.js';
-import { processes } from './processes/procedures.js';
-import { proof } from './proof/procedures.js';
-import { records } from './records/procedures.js';
-import { relay } from './relay/procedures.js';
-import { tokens } from './tokens/procedures.js';
-import { transfer } from './transfer/procedures.js';
+import type { CallsOf } from '../../protocol/handler-types.ts';
+import { peer } from '../../protocol/peer-procedures.ts';
+import { batches } from './batches/procedures.ts';
+import { cluster } from './cluster/procedures.ts';
+import { healing } from './healing/procedures.ts';
+import { hints } from './hints/procedures.ts';
+import { antiEntropy, jobs } from './jobs/procedures.ts';
+import { membership } from './membership/procedures.ts';
+import { merkle } from './merkle/procedures.ts';
+import { partitions } from './partitions/procedures.ts';
+import { processes } from './processes/procedures.ts';
+import { proof } from './proof/procedures.ts';
+import { records } from './records/procedures.ts';
+import { relay } from './relay/procedures.ts';
+import { tokens } from './tokens/procedures.ts';
+import { transfer } from './transfer/procedures.ts';
 
 /** JSON calls, available over HTTP and WebSocket. The REST routes are derived from them. */
 export const replicaJsonCalls: ReplicaJsonCalls = {

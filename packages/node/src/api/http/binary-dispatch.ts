@@ -2,13 +2,13 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
-import type { CallType } from '../../protocol/call-policy.js';
-import type { TailPacing } from '../../protocol/request-caller.js';
-import type { Declaration } from '../calls/call-pipeline.js';
-import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.js';
-import { errorShapeOf } from '../calls/error-shape.js';
-import { callContext, type ServerContext } from './call-context.js';
-import type { GuardedRequest, RequestGuard } from './request-guard.js';
+import type { CallType } from '../../protocol/call-policy.ts';
+import type { TailPacing } from '../../protocol/request-caller.ts';
+import type { Declaration } from '../calls/call-pipeline.ts';
+import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.ts';
+import { errorShapeOf } from '../calls/error-shape.ts';
+import { callContext, type ServerContext } from './call-context.ts';
+import type { GuardedRequest, RequestGuard } from './request-guard.ts';
 
 export interface IncomingCall extends CallRequest {
   readonly type: CallType;

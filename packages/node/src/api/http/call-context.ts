@@ -1,8 +1,8 @@
 /** Builds the context of a call. */
 
 import type { IncomingMessage } from 'node:http';
-import type { CallContext } from '../calls/call-pipeline.js';
-import type { CallerContext } from './request-guard.js';
+import type { CallContext } from '../calls/call-pipeline.ts';
+import type { CallerContext } from './request-guard.ts';
 
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
 /** The hooks that bound the memory of a connection's unsent responses and tail pages. */

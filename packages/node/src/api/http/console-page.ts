@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { CONSOLE_FILES } from '../../common/console-files.js';
+import { CONSOLE_FILES } from '../../common/console-files.ts';
 
 interface Asset {
   readonly type: string;

@@ -3,11 +3,11 @@
 import { constants, createGunzip, createInflate, createInflateRaw, gunzipSync } from 'node:zlib';
 import { compressionOf, MendlogError, messageOf } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
-import type { BodyAccount } from '../overload/body-budget.js';
-import { collect, unsupported } from './request-body.js';
+import type { BodyAccount } from '../overload/body-budget.ts';
+import { collect, unsupported } from './request-body.ts';
 
 /** The decoder is slow to load, so the first request that needs it loads it. */
-const loadZstd = lazyModule(() => import('./zstd.js'));
+const loadZstd = lazyModule(() => import('./zstd.ts'));
 
 type Encoding = 'gzip' | 'deflate' | 'zstd';
 

@@ -6,10 +6,10 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { isSerialPartition, LIMITS, MendlogError } from '@mendlog/core';
 import { expectSerialPartition, isAsExpected, isExpectedVersion } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { conditionHeaderIn, type Preconditions, unsupportedCondition } from '../calls/condition-headers.js';
-import type { Exchange } from './log-body.js';
-import { sendJson } from './rest-responses.js';
-import type { Route } from './routes.js';
+import { conditionHeaderIn, type Preconditions, unsupportedCondition } from '../calls/condition-headers.ts';
+import type { Exchange } from './log-body.ts';
+import { sendJson } from './rest-responses.ts';
+import type { Route } from './routes.ts';
 
 /** Matches one element of a list of tags, which may be empty, and the comma after it. */
 const ELEMENT = /[ \t]*(?:(W\/)?"([!#-~\x80-\xff]*)"[ \t]*)?(?:,|$)/gy;

@@ -6,7 +6,7 @@
  */
 
 import { MendlogError } from '@mendlog/core';
-import type { Route, Subtree } from './routes.js';
+import type { Route, Subtree } from './routes.ts';
 
 interface FoundRoute {
   readonly route: Route;

@@ -8,9 +8,9 @@
  */
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ConnectionKind } from '@mendlog/transport/served-connections';
-import { REQUEST_SETTINGS } from '../../settings/node-settings.js';
-import { SERVER_SETTINGS, type ShutdownOptions } from '../../settings/server-settings.js';
-import { valuesOf } from '../../settings/setting.js';
+import { REQUEST_SETTINGS } from '../../settings/node-settings.ts';
+import { SERVER_SETTINGS, type ShutdownOptions } from '../../settings/server-settings.ts';
+import { valuesOf } from '../../settings/setting.ts';
 
 export interface Drainable {
   /** Rejects new calls and connections of this kind. Resolves when those in flight have been answered. */

@@ -1,7 +1,7 @@
 /** Charges HTTP responses to their connection's account until they are sent. */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { ResponseAccount, ResponseSink } from '../overload/response-budget.js';
+import type { ResponseAccount, ResponseSink } from '../overload/response-budget.ts';
 
 export class HttpResponseAccounts {
   readonly #open: (socket: Socket) => ResponseAccount;

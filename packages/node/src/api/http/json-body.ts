@@ -7,14 +7,14 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';
-import { isObject } from '../../common/is-object.js';
+import { isObject } from '../../common/is-object.ts';
 import {
   duplicateKeyOf,
   jsonSyntaxError,
   mayRepeatKey,
   TYPED_CHARACTERS_MAX,
-} from '../../common/json-problems.js';
-import { type BodyLimits, mediaTypeOf, readJsonBytes, unsupported } from './request-body.js';
+} from '../../common/json-problems.ts';
+import { type BodyLimits, mediaTypeOf, readJsonBytes, unsupported } from './request-body.ts';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];

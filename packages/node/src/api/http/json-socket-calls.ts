@@ -4,9 +4,9 @@ import { drainingError } from '@mendlog/core';
 import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { WebSocket } from 'ws';
-import type { CallContext } from '../calls/call-pipeline.js';
-import type { CallGate } from '../overload/admission-control.js';
-import type { CallOutput } from './call-context.js';
+import type { CallContext } from '../calls/call-pipeline.ts';
+import type { CallGate } from '../overload/admission-control.ts';
+import type { CallOutput } from './call-context.ts';
 
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;

@@ -12,11 +12,11 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { AnyTRPCRouter } from '@trpc/server';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { CallContext } from '../calls/call-pipeline.js';
-import type { CallOutput } from './call-context.js';
-import { JsonSocketCalls } from './json-socket-calls.js';
-import { refuseSocket } from './malformed-request.js';
-import { offHeap } from './off-heap.js';
+import type { CallContext } from '../calls/call-pipeline.ts';
+import type { CallOutput } from './call-context.ts';
+import { JsonSocketCalls } from './json-socket-calls.ts';
+import { refuseSocket } from './malformed-request.ts';
+import { offHeap } from './off-heap.ts';
 
 export interface JsonSocketsOptions {
   readonly runtime: Runtime;

@@ -3,10 +3,10 @@
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { linesOf } from '../../common/split-input.js';
-import { RECORD_OVERHEAD_BYTES } from '../calls/value-sizes.js';
-import type { BodyAccount } from '../overload/body-budget.js';
-import { asText, type Exchange, readLogBody } from './log-body.js';
+import { linesOf } from '../../common/split-input.ts';
+import { RECORD_OVERHEAD_BYTES } from '../calls/value-sizes.ts';
+import type { BodyAccount } from '../overload/body-budget.ts';
+import { asText, type Exchange, readLogBody } from './log-body.ts';
 
 type Line = string | { readonly messageBase64: string };
 

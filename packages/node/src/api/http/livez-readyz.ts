@@ -7,9 +7,9 @@
  * next node.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { isMajorityAlive } from '../../peers/live-majority.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Authenticator } from '../access/authentication.js';
+import { isMajorityAlive } from '../../peers/live-majority.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { Authenticator } from '../access/authentication.ts';
 
 const AWAITING = 'waiting for connections with';
 const FOUNDING = 'waiting to found a cluster with';

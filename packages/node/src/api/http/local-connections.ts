@@ -1,8 +1,8 @@
 /** In-process client connections. They take the normal request path, without a network socket. */
 import { createServer } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
-import type { Login } from '../access/login.js';
-import type { RequestRouter } from './request-router.js';
+import type { Login } from '../access/login.ts';
+import type { RequestRouter } from './request-router.ts';
 
 /** What access control reads from the socket of a caller. */
 export interface CallerSocket {

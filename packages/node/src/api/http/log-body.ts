@@ -2,10 +2,10 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { compressionOf, encodingOf } from '@mendlog/core';
-import type { CallContext } from '../calls/call-pipeline.js';
-import type { BodyAccount } from '../overload/body-budget.js';
-import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './content-encodings.js';
-import { type BodyLimits, mediaTypeOf, readBody, unsupported } from './request-body.js';
+import type { CallContext } from '../calls/call-pipeline.ts';
+import type { BodyAccount } from '../overload/body-budget.ts';
+import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './content-encodings.ts';
+import { type BodyLimits, mediaTypeOf, readBody, unsupported } from './request-body.ts';
 
 /** The state for reading request bodies that all requests of one process share. */
 export interface Intake extends BodyLimits {

@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { type Login, loginOf } from '../access/login.js';
-import type { Authorize, HandlerOptions } from './handler-options.js';
+import { type Login, loginOf } from '../access/login.ts';
+import type { Authorize, HandlerOptions } from './handler-options.ts';
 
 export interface GatedExchange {
   readonly output: ServerResponse | Duplex;

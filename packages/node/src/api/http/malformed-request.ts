@@ -2,8 +2,8 @@
 import type { Duplex } from 'node:stream';
 import type { ErrorShape, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { PROBLEM_TYPE, problemOf } from './problem-details.js';
-import { trpcShapeOf } from './trpc-refusal.js';
+import { PROBLEM_TYPE, problemOf } from './problem-details.ts';
+import { trpcShapeOf } from './trpc-refusal.ts';
 
 /** How long a rejected client has to read the response and disconnect. */
 const LINGER_MS = 1000;

@@ -3,15 +3,15 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
-import type { AccessMode } from '../access/access-mode.js';
-import { forbidCaching, isPreflight } from './cors-headers.js';
-import type { RouteTable } from './find-route.js';
-import { checkHandlerOptions, type HandlerOptions } from './handler-options.js';
-import { type GatedExchange, LoginGate } from './login-gate.js';
-import { refuseSocket } from './malformed-request.js';
-import { refuseInProtocol } from './protocol-refusal.js';
-import type { RequestRouter } from './request-router.js';
-import { asksForWebSocket, declineOffer } from './upgrade-offers.js';
+import type { AccessMode } from '../access/access-mode.ts';
+import { forbidCaching, isPreflight } from './cors-headers.ts';
+import type { RouteTable } from './find-route.ts';
+import { checkHandlerOptions, type HandlerOptions } from './handler-options.ts';
+import { type GatedExchange, LoginGate } from './login-gate.ts';
+import { refuseSocket } from './malformed-request.ts';
+import { refuseInProtocol } from './protocol-refusal.ts';
+import type { RequestRouter } from './request-router.ts';
+import { asksForWebSocket, declineOffer } from './upgrade-offers.ts';
 
 /**
  * A request handler for your own HTTP server, returned by `node.handler()`. It passes requests outside its

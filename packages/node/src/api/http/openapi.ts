@@ -2,8 +2,8 @@
 
 import { RELEASE_VERSION } from '@mendlog/core';
 import { z } from 'zod';
-import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
-import type { Route } from './routes.js';
+import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.ts';
+import type { Route } from './routes.ts';
 
 type JsonSchema = Record<string, unknown>;
 

@@ -16,8 +16,8 @@ import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { MendlogError } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
-import { originOf } from '../../common/parse-origin.js';
-import type { HttpOptions } from '../../settings/server-settings.js';
+import { originOf } from '../../common/parse-origin.ts';
+import type { HttpOptions } from '../../settings/server-settings.ts';
 
 export type SiteOptions = Pick<HttpOptions, 'allowedOrigins' | 'allowedHosts'>;
 

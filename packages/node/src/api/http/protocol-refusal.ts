@@ -2,10 +2,10 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { MendlogError } from '@mendlog/core';
-import type { RouteTable } from './find-route.js';
-import { mediaTypeOf } from './request-body.js';
-import { refuse } from './rest-responses.js';
-import type { SendError } from './routes.js';
+import type { RouteTable } from './find-route.ts';
+import { mediaTypeOf } from './request-body.ts';
+import { refuse } from './rest-responses.ts';
+import type { SendError } from './routes.ts';
 
 /** Sends an error response in the format of the protocol that the request's path belongs to. Never rejects. */
 export async function refuseInProtocol(

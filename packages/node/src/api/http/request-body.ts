@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
-import type { BodyAccount, BodyBudget } from '../overload/body-budget.js';
+import type { BodyAccount, BodyBudget } from '../overload/body-budget.ts';
 
 /**
  * The number of chunks after which they are merged into one, because tiny chunks take far more memory than their bytes.

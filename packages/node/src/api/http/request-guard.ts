@@ -5,16 +5,16 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Refusal } from '@mendlog/transport/connection-faults';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Clock } from '@mendlog/transport/runtime';
-import { carriesToken, type PlaintextFrom } from '../../common/cluster-secret.js';
-import { ANYONE, type Identity, NOBODY, PEER } from '../../protocol/identity.js';
-import type { LimitOptions } from '../../settings/server-settings.js';
-import type { Authenticator } from '../access/authentication.js';
-import type { Login } from '../access/login.js';
-import type { CallContext, HandlerTable } from '../calls/call-pipeline.js';
-import { handlerTableOf, type ReplicaHandlers } from '../calls/handler-table.js';
-import { rateLimitAddress } from '../overload/rate-limit-address.js';
-import { RateLimiter } from '../overload/rate-limiter.js';
-import type { TrustedProxies } from './trusted-proxies.js';
+import { carriesToken, type PlaintextFrom } from '../../common/cluster-secret.ts';
+import { ANYONE, type Identity, NOBODY, PEER } from '../../protocol/identity.ts';
+import type { LimitOptions } from '../../settings/server-settings.ts';
+import type { Authenticator } from '../access/authentication.ts';
+import type { Login } from '../access/login.ts';
+import type { CallContext, HandlerTable } from '../calls/call-pipeline.ts';
+import { handlerTableOf, type ReplicaHandlers } from '../calls/handler-table.ts';
+import { rateLimitAddress } from '../overload/rate-limit-address.ts';
+import { RateLimiter } from '../overload/rate-limiter.ts';
+import type { TrustedProxies } from './trusted-proxies.ts';
 
 export interface RequestGuardOptions {
   readonly answers: ReplicaHandlers;

@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { ResponseAccount, ResponseSink } from '../overload/response-budget.js';
+import type { ResponseAccount, ResponseSink } from '../overload/response-budget.ts';
 
 /** Calls back when the output written so far has left the process. A closed connection need not call back. */
 type WhenSent = (sent: () => void) => void;

@@ -2,10 +2,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorShape } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { errorShapeOf } from '../calls/error-shape.js';
-import { offHeap } from './off-heap.js';
-import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problem-details.js';
-import { trpcErrorSender } from './trpc-refusal.js';
+import { errorShapeOf } from '../calls/error-shape.ts';
+import { offHeap } from './off-heap.ts';
+import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problem-details.ts';
+import { trpcErrorSender } from './trpc-refusal.ts';
 
 const REFUSED_BODY_MS = 1000;
 const SHORT_BODY_BYTES = 64 * 1024;

@@ -1,17 +1,17 @@
 /** Serves REST from the route table. */
 
 import { MendlogError } from '@mendlog/core';
-import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
-import type { Preconditions } from '../calls/condition-headers.js';
-import { withIdempotencyHeader } from './call-context.js';
-import { isTagged, serveTagged } from './entity-tags.js';
-import { decodeSegment, methodNotAllowed, type RouteTable } from './find-route.js';
-import { hasBody, readJsonBody } from './json-body.js';
-import { readLines } from './lines-body.js';
-import { type Exchange, withBodyAccount } from './log-body.js';
-import { openApiDocument } from './openapi.js';
-import { refuse, sendJson, sendText } from './rest-responses.js';
-import type { Route } from './routes.js';
+import { admitRequest, handleAdmitted } from '../calls/call-pipeline.ts';
+import type { Preconditions } from '../calls/condition-headers.ts';
+import { withIdempotencyHeader } from './call-context.ts';
+import { isTagged, serveTagged } from './entity-tags.ts';
+import { decodeSegment, methodNotAllowed, type RouteTable } from './find-route.ts';
+import { hasBody, readJsonBody } from './json-body.ts';
+import { readLines } from './lines-body.ts';
+import { type Exchange, withBodyAccount } from './log-body.ts';
+import { openApiDocument } from './openapi.ts';
+import { refuse, sendJson, sendText } from './rest-responses.ts';
+import type { Route } from './routes.ts';
 
 const DOCUMENT_PATH = '/openapi.json';
 

@@ -3,11 +3,11 @@
 import type { ServerResponse } from 'node:http';
 import type { ErrorCode, ErrorShape } from '@mendlog/core';
 import type { z } from 'zod';
-import { NoInput } from '../../protocol/schemas.js';
-import type { Declaration } from '../calls/call-pipeline.js';
-import { type CallTable, callsIn } from '../calls/handler-table.js';
-import { type JsonDeclaration, type Place, Text } from '../calls/json-call.js';
-import type { Exchange } from './log-body.js';
+import { NoInput } from '../../protocol/schemas.ts';
+import type { Declaration } from '../calls/call-pipeline.ts';
+import { type CallTable, callsIn } from '../calls/handler-table.ts';
+import { type JsonDeclaration, type Place, Text } from '../calls/json-call.ts';
+import type { Exchange } from './log-body.ts';
 
 export interface Route {
   readonly method: string;

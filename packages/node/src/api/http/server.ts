@@ -9,17 +9,17 @@ import { WORKER_REMEDY } from '@mendlog/storage/worker-conflict-advice';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import type { ConditionNotice } from '@mendlog/transport/protocol';
 import type { ServerPsk } from '@mendlog/transport/psk';
-import { type Optional, withDefaults } from '../../common/with-defaults.js';
-import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
-import { bind } from './bind.js';
-import type { Drainable } from './graceful-shutdown.js';
-import { LocalConnections } from './local-connections.js';
-import { refuseRequest } from './malformed-request.js';
-import type { Api } from './request-router.js';
-import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
-import type { CertificateFiles } from './tls-certificates.js';
-import { type FirstBytes, serveTlsToo } from './tls-detection.js';
-import { asksForWebSocket } from './upgrade-offers.js';
+import { type Optional, withDefaults } from '../../common/with-defaults.ts';
+import { SERVER_DEFAULTS } from '../../settings/server-settings.ts';
+import { bind } from './bind.ts';
+import type { Drainable } from './graceful-shutdown.ts';
+import { LocalConnections } from './local-connections.ts';
+import { refuseRequest } from './malformed-request.ts';
+import type { Api } from './request-router.ts';
+import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.ts';
+import type { CertificateFiles } from './tls-certificates.ts';
+import { type FirstBytes, serveTlsToo } from './tls-detection.ts';
+import { asksForWebSocket } from './upgrade-offers.ts';
 
 export interface ApiServerOptions extends RouterOptions {
   /** The pre-shared key for TLS connections. */

@@ -7,8 +7,8 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type Server, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 import { pskServerOptions, type ServerPsk } from '@mendlog/transport/psk';
-import { asClientIssuers } from '../../common/client-issuers.js';
-import type { Log } from '../../common/log.js';
+import { asClientIssuers } from '../../common/client-issuers.ts';
+import type { Log } from '../../common/log.ts';
 
 export interface CertificateFiles {
   /** The PEM certificate, followed by its chain. */

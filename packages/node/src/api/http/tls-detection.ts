@@ -9,8 +9,8 @@ import { createServer } from 'node:tls';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { Log } from '../../common/log.js';
-import { type CertificateFiles, followFiles, tlsOptions } from './tls-certificates.js';
+import type { Log } from '../../common/log.ts';
+import { type CertificateFiles, followFiles, tlsOptions } from './tls-certificates.ts';
 
 export interface FirstByteOptions {
   readonly psk: ServerPsk;

@@ -2,9 +2,9 @@
 import type { IncomingMessage } from 'node:http';
 import { type ErrorShape, MendlogError } from '@mendlog/core';
 import { TRPC_ERROR_CODES_BY_KEY } from '@trpc/server/rpc';
-import type { AppRouterError } from '../calls/call-pipeline.js';
-import { trpcCodeOf } from '../calls/error-shape.js';
-import type { SendError } from './routes.js';
+import type { AppRouterError } from '../calls/call-pipeline.ts';
+import { trpcCodeOf } from '../calls/error-shape.ts';
+import type { SendError } from './routes.ts';
 
 const TRPC_TARGET = /^\/trpc(?:[/?]|$)/;
 

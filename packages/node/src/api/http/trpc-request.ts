@@ -9,15 +9,15 @@ import type { IncomingMessage } from 'node:http';
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import { getTRPCErrorShape, TRPCError } from '@trpc/server';
 import { getHTTPStatusCode } from '@trpc/server/http';
-import { isObject } from '../../common/is-object.js';
-import { type Declaration, t } from '../calls/call-pipeline.js';
-import { errorShapeOf } from '../calls/error-shape.js';
-import { handleTrpc, trpcErrorOf } from '../calls/json-call.js';
-import { trpcContext } from './call-context.js';
-import type { Exchange } from './log-body.js';
-import { offHeap } from './off-heap.js';
-import { retryAfterOf } from './problem-details.js';
-import { mediaTypeOf, readJsonBytes } from './request-body.js';
+import { isObject } from '../../common/is-object.ts';
+import { type Declaration, t } from '../calls/call-pipeline.ts';
+import { errorShapeOf } from '../calls/error-shape.ts';
+import { handleTrpc, trpcErrorOf } from '../calls/json-call.ts';
+import { trpcContext } from './call-context.ts';
+import type { Exchange } from './log-body.ts';
+import { offHeap } from './off-heap.ts';
+import { retryAfterOf } from './problem-details.ts';
+import { mediaTypeOf, readJsonBytes } from './request-body.ts';
 
 export const TRPC_PATH = '/trpc/';
 

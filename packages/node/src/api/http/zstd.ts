@@ -5,7 +5,7 @@
  */
 import { MendlogError } from '@mendlog/core';
 import { ZSTDDecoder } from 'zstddec';
-import type { BodyAccount } from '../overload/body-budget.js';
+import type { BodyAccount } from '../overload/body-budget.ts';
 
 /** The constants of the zstd frame format. See RFC 8878, section 3.1. */
 const FRAME_MAGIC = 0xfd2fb528;

@@ -3,7 +3,7 @@
 import { statfsSync } from 'node:fs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { DiskSpace } from '../../protocol/node-status.js';
+import type { DiskSpace } from '../../protocol/node-status.ts';
 
 const SAMPLE_MS = 10_000;
 /** The number of samples that a forecast needs (one minute) and the number that is kept (one hour). */

@@ -13,11 +13,11 @@ import {
   type ReplicationMetrics,
   SEARCH_SOURCES,
   WRITE_OUTCOMES,
-} from '../../ports/metrics.js';
-import type { Activity } from '../../protocol/node-status.js';
-import type { Metric } from './metric-text.js';
-import { RecentActivity } from './recent-activity.js';
-import { Counter, Histogram } from './tallies.js';
+} from '../../ports/metrics.ts';
+import type { Activity } from '../../protocol/node-status.ts';
+import type { Metric } from './metric-text.ts';
+import { RecentActivity } from './recent-activity.ts';
+import { Counter, Histogram } from './tallies.ts';
 
 /** Histogram buckets for reads and writes, in seconds: from a commit on a fast disk up to the request timeouts. */
 const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];

@@ -1,7 +1,7 @@
 /** The memory, CPU and GC metrics of Node.js. This is loaded by the first scrape, because prom-client is slow to load. */
 
 import { collectDefaultMetrics, Registry } from 'prom-client';
-import type { Metric } from './metric-text.js';
+import type { Metric } from './metric-text.ts';
 
 /**
  * The sampling interval of the event-loop delay. It is long because each sample wakes the process, which is most of an

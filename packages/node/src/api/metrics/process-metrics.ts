@@ -2,9 +2,9 @@
 import type { LimitUsage } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type TaskCounts, tasksOf } from '@mendlog/transport/tasks';
-import type { CountingLog } from '../../common/log.js';
-import type { TokenRefusals } from '../access/token-refusals.js';
-import { counterBy, gaugeBy, type Metric } from './metric-text.js';
+import type { CountingLog } from '../../common/log.ts';
+import type { TokenRefusals } from '../access/token-refusals.ts';
+import { counterBy, gaugeBy, type Metric } from './metric-text.ts';
 
 export function processMetrics(runtime: Runtime, log: CountingLog, refusals: TokenRefusals): Metric[] {
   const byTask = (read: (counts: TaskCounts) => number) => (): [string, number][] =>

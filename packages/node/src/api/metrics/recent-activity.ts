@@ -4,8 +4,8 @@
  */
 
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { LatencyHistogram } from '../../common/latency-histogram.js';
-import type { Activity, ActivityPoint } from '../../protocol/node-status.js';
+import { LatencyHistogram } from '../../common/latency-histogram.ts';
+import type { Activity, ActivityPoint } from '../../protocol/node-status.ts';
 
 const STEP_MS = 5000;
 const STEPS_MAX = 120;

@@ -8,13 +8,13 @@ import { ASIDE_REASONS } from '@mendlog/core/cluster';
 import { storedBytesIn } from '@mendlog/core/extensions';
 import { recordsIn } from '@mendlog/core/repair';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { heldPartitions } from '../../common/held-partitions.js';
-import type { NodeTotals } from '../../protocol/node-status.js';
-import { mergeLosses } from '../../repair/loss/merge-losses.js';
-import type { Replica } from '../../replica/replica-lifecycle.js';
-import type { AdmissionControl } from '../overload/admission-control.js';
-import type { DiskForecast } from './disk-forecast.js';
-import { counter, counterBy, gauge, gaugeBy, type Metric, type Sample } from './metric-text.js';
+import { heldPartitions } from '../../common/held-partitions.ts';
+import type { NodeTotals } from '../../protocol/node-status.ts';
+import { mergeLosses } from '../../repair/loss/merge-losses.ts';
+import type { Replica } from '../../replica/replica-lifecycle.ts';
+import type { AdmissionControl } from '../overload/admission-control.ts';
+import type { DiskForecast } from './disk-forecast.ts';
+import { counter, counterBy, gauge, gaugeBy, type Metric, type Sample } from './metric-text.ts';
 
 interface NodeState {
   readonly totals: () => NodeTotals;

@@ -1,5 +1,5 @@
 /** Counters and histograms that are updated as events happen. */
-import type { Labels, Metric, Sample } from './metric-text.js';
+import type { Labels, Metric, Sample } from './metric-text.ts';
 
 export class Counter<Label extends string> implements Metric {
   readonly name: string;

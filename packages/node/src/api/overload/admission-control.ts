@@ -7,8 +7,8 @@
 
 import { getHeapStatistics } from 'node:v8';
 import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
-import type { CallPolicy, Priority } from '../../protocol/call-policy.js';
-import { QuerySlots } from './query-slots.js';
+import type { CallPolicy, Priority } from '../../protocol/call-policy.ts';
+import { QuerySlots } from './query-slots.ts';
 
 export interface AdmissionControlOptions {
   /** Throws if this process does not serve such calls now. */

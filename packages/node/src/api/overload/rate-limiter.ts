@@ -5,7 +5,7 @@
 
 import { lruCache, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { LimitOptions } from '../../settings/server-settings.js';
+import type { LimitOptions } from '../../settings/server-settings.ts';
 
 export interface RateLimiterOptions extends Pick<LimitOptions, 'requestsPerSecond' | 'bytesPerSecond'> {
   readonly nowMs?: () => number;

@@ -3,7 +3,7 @@
  * response budget.
  */
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import type { ResponseAccount } from './response-budget.js';
+import type { ResponseAccount } from './response-budget.ts';
 
 /** A tail's permit to send one page. While taken, it reserves the page's bytes in the connection's account. */
 export interface SendTurn extends Disposable {

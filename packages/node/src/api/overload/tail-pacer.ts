@@ -10,9 +10,9 @@ import { LIMITS } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
-import type { OpenPages, TailPacing } from '../../protocol/request-caller.js';
-import type { ResponseAccount, ResponseSink } from './response-budget.js';
-import { SendQueue } from './send-queue.js';
+import type { OpenPages, TailPacing } from '../../protocol/request-caller.ts';
+import type { ResponseAccount, ResponseSink } from './response-budget.ts';
+import { SendQueue } from './send-queue.ts';
 
 export interface Subscriber {
   readonly account: ResponseAccount;

@@ -9,10 +9,10 @@
 
 import { toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Catalog } from './catalog.js';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { Catalog } from './catalog.ts';
 
 const INTERVAL_MS = 2_000;
 /**

@@ -13,11 +13,11 @@ import {
   settledEntry,
 } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { CatalogChangeObserver, ReplicationObserver } from '../../ports/observer.js';
-import { canSpareOne } from '../../protocol/call-routing.js';
-import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.js';
-import type { Catalog } from './catalog.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { CatalogChangeObserver, ReplicationObserver } from '../../ports/observer.ts';
+import { canSpareOne } from '../../protocol/call-routing.ts';
+import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.ts';
+import type { Catalog } from './catalog.ts';
 
 export interface CatalogProposerOptions
   extends CommonParts<'incarnation' | 'runtime' | 'log' | 'peers' | 'placement'> {

@@ -5,10 +5,10 @@
 
 import { toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Catalog } from './catalog.js';
-import type { PartitionChanges } from './partition-changes.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { Catalog } from './catalog.ts';
+import type { PartitionChanges } from './partition-changes.ts';
 
 const INTERVAL_MS = 500;
 /**

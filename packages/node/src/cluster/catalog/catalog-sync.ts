@@ -6,9 +6,9 @@
 
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import type { EpochBallots } from '@mendlog/core/cluster';
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Catalog } from './catalog.js';
+import type { Log } from '../../common/log.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { Catalog } from './catalog.ts';
 
 const PAGE_ENTRIES = 4096;
 const PAGES_MAX = Math.ceil((2 * LIMITS.catalogEntriesMax) / PAGE_ENTRIES) + 1;

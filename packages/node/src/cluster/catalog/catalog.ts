@@ -27,12 +27,12 @@ import {
 } from '@mendlog/core/cluster';
 import { BALLOTS_PARTITION, companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Placement } from '../../peers/placement.js';
-import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.js';
-import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
-import { PlacedWrites } from './placed-writes.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { MembershipView } from '../../peers/membership-view.ts';
+import type { Placement } from '../../peers/placement.ts';
+import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.ts';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
+import { PlacedWrites } from './placed-writes.ts';
 
 export interface CatalogOptions extends CommonParts<'self' | 'kernel' | 'secret'> {
   readonly store: CompleteStore;

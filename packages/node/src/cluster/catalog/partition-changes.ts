@@ -26,15 +26,15 @@ import {
 import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
-import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { isMajorityAlive } from '../../peers/live-majority.js';
-import { canSpareOne } from '../../protocol/call-routing.js';
-import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
-import type { Catalog } from './catalog.js';
-import type { CatalogProposer } from './catalog-proposer.js';
-import { partitionTotals } from './partition-totals.js';
+import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { isMajorityAlive } from '../../peers/live-majority.ts';
+import { canSpareOne } from '../../protocol/call-routing.ts';
+import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.ts';
+import type { PartitionSurvey } from '../../quorum/partition-survey.ts';
+import type { Catalog } from './catalog.ts';
+import type { CatalogProposer } from './catalog-proposer.ts';
+import { partitionTotals } from './partition-totals.ts';
 
 export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly catalog: Catalog;

@@ -1,7 +1,7 @@
 /** The local totals of a partition, for lists and details. They are zero if this node does not hold it. */
 import type { Store } from '@mendlog/core';
-import type { Placement } from '../../peers/placement.js';
-import type { PartitionTotals } from '../../protocol/partition-details.js';
+import type { Placement } from '../../peers/placement.ts';
+import type { PartitionTotals } from '../../protocol/partition-details.ts';
 
 export function partitionTotals(
   { store, placement }: { readonly store: Store; readonly placement: Placement },

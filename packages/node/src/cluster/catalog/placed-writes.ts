@@ -2,7 +2,7 @@
 
 import type { ApplyResult, HintBatch, PackedGroup, Store } from '@mendlog/core';
 import { type CatalogState, placedGroups } from '@mendlog/core/cluster';
-import { InFlight } from '../../common/in-flight.js';
+import { InFlight } from '../../common/in-flight.ts';
 
 export class PlacedWrites {
   readonly #store: Pick<Store, 'apply'>;

@@ -3,9 +3,9 @@
 import { MendlogError, type Version } from '@mendlog/core';
 import { highestBallots, type Membership } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { BallotResponse } from '../../protocol/membership-messages.js';
-import type { StoredMembership } from './stored-membership.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { BallotResponse } from '../../protocol/membership-messages.ts';
+import type { StoredMembership } from './stored-membership.ts';
 
 interface EpochProposerOptions extends CommonParts<'incarnation' | 'peers' | 'view'> {
   readonly storedMembership: StoredMembership;

@@ -4,10 +4,10 @@
  */
 import { toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { unappliedZone } from '../../peers/unapplied-zone.js';
-import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
-import type { MembershipAdmin } from './membership-admin.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { unappliedZone } from '../../peers/unapplied-zone.ts';
+import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.ts';
+import type { MembershipAdmin } from './membership-admin.ts';
 
 interface FoundingZonesOptions extends CommonParts<'runtime' | 'log' | 'peers' | 'view'> {
   readonly zone: string | undefined;

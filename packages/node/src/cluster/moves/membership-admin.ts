@@ -19,13 +19,13 @@ import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { isUsableUrl } from '../../peers/epoch-gossip.js';
-import type { PeerCalls } from '../../peers/peers.js';
-import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.js';
-import type { EpochProposer } from './epoch-proposer.js';
-import { summed } from './move-sources.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { isUsableUrl } from '../../peers/epoch-gossip.ts';
+import type { PeerCalls } from '../../peers/peers.ts';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
+import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.ts';
+import type { EpochProposer } from './epoch-proposer.ts';
+import { summed } from './move-sources.ts';
 
 interface MembershipAdminOptions extends NetworkPorts, CommonParts<'peers' | 'view'> {
   readonly keys: readonly ConnectionKey[];

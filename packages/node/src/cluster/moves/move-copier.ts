@@ -11,16 +11,16 @@
 import { type ArrivalCursor, type CompleteStore, chunksOf, decodePacked, MendlogError } from '@mendlog/core';
 import { idsOf, type Move } from '@mendlog/core/cluster';
 import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Peers } from '../../peers/peers.js';
-import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.js';
-import { streamRanges } from '../../repair/anti-entropy/range-streaming.js';
-import { summariesOf } from '../../repair/anti-entropy/watermark-sync.js';
-import type { HealingPacer } from '../../repair/copying/healing-pacer.js';
-import type { Intake } from '../../repair/copying/intake.js';
-import { RecordCopier } from '../../repair/copying/record-copier.js';
-import type { CatalogSync } from '../catalog/catalog-sync.js';
-import type { TokenSync } from '../tokens/token-sync.js';
+import type { MembershipView } from '../../peers/membership-view.ts';
+import type { Peers } from '../../peers/peers.ts';
+import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.ts';
+import { streamRanges } from '../../repair/anti-entropy/range-streaming.ts';
+import { summariesOf } from '../../repair/anti-entropy/watermark-sync.ts';
+import type { HealingPacer } from '../../repair/copying/healing-pacer.ts';
+import type { Intake } from '../../repair/copying/intake.ts';
+import { RecordCopier } from '../../repair/copying/record-copier.ts';
+import type { CatalogSync } from '../catalog/catalog-sync.ts';
+import type { TokenSync } from '../tokens/token-sync.ts';
 
 export interface MoveCopierOptions
   extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings' | 'copier'> {

@@ -5,11 +5,11 @@
  */
 
 import { advanced, type Membership, type Move, requiredFor, reverted } from '@mendlog/core/cluster';
-import type { Clocks } from '../../peers/clocks.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { MemberReport } from '../../protocol/membership-messages.js';
-import type { EpochProposer } from './epoch-proposer.js';
-import type { StoredMembership } from './stored-membership.js';
+import type { Clocks } from '../../peers/clocks.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { MemberReport } from '../../protocol/membership-messages.ts';
+import type { EpochProposer } from './epoch-proposer.ts';
+import type { StoredMembership } from './stored-membership.ts';
 
 interface MoveDriverOptions extends CommonParts<'runtime' | 'log' | 'peers' | 'view'> {
   readonly clocks: Pick<Clocks, 'stampMs'>;

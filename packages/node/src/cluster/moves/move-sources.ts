@@ -11,9 +11,9 @@ import {
 } from '@mendlog/core';
 import type { Membership, Roster } from '@mendlog/core/cluster';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
-import type { PlannedCopy } from '../../protocol/membership-messages.js';
-import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
-import type { Catalog } from '../catalog/catalog.js';
+import type { PlannedCopy } from '../../protocol/membership-messages.ts';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
+import type { Catalog } from '../catalog/catalog.ts';
 
 /**
  * Returns a page of the partition's records that arrived after a cursor. Without a cursor, returns no records and a

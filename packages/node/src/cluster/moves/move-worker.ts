@@ -10,13 +10,13 @@
 
 import { toMendlogError } from '@mendlog/core';
 import { blockingPartition, idsOf, type Membership, requiredFor } from '@mendlog/core/cluster';
-import type { MemberReport } from '../../protocol/membership-messages.js';
-import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
-import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
-import type { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
-import type { Catalog } from '../catalog/catalog.js';
-import { MoveCopier, type MoveCopierOptions } from './move-copier.js';
-import type { StoredMembership } from './stored-membership.js';
+import type { MemberReport } from '../../protocol/membership-messages.ts';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
+import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.ts';
+import type { HintedHandoff } from '../../repair/hints/hinted-handoff.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import { MoveCopier, type MoveCopierOptions } from './move-copier.ts';
+import type { StoredMembership } from './stored-membership.ts';
 
 export interface MoveWorkerOptions extends MoveCopierOptions {
   readonly storedMembership: StoredMembership;

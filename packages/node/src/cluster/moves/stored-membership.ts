@@ -8,8 +8,8 @@ import {
   type Membership,
   needsLeavingVoters,
 } from '@mendlog/core/cluster';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { BallotResponse } from '../../protocol/membership-messages.js';
+import type { MembershipView } from '../../peers/membership-view.ts';
+import type { BallotResponse } from '../../protocol/membership-messages.ts';
 
 interface StoredMembershipOptions {
   readonly view: MembershipView;

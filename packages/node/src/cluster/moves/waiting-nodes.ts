@@ -6,8 +6,8 @@ import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import type { Log } from '../../common/log.js';
-import type { PeerCalls } from '../../peers/peers.js';
+import type { Log } from '../../common/log.ts';
+import type { PeerCalls } from '../../peers/peers.ts';
 
 const REMEMBERED_MS = 2000;
 const CONNECT_MS = 1000;

@@ -6,7 +6,7 @@
  * the key of another record, or give a key another value.
  */
 import { APPEND_KEY_BYTES, frameAppendKeyAt, type PackedGroup, TAG_BYTES, unstampDraft } from '@mendlog/core';
-import type { CommonParts } from '../../peers/common-parts.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
 
 type AppendKeyBindingOptions = CommonParts<'kernel' | 'secret'>;
 

@@ -7,9 +7,9 @@ import { MendlogError } from '@mendlog/core';
 import { decidingRosters, idsOf, type TokenEntry } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Peers } from '../../peers/peers.js';
-import type { TokenStore } from './token-store.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { TokenStore } from './token-store.ts';
 
 export interface TokenChangesOptions extends CommonParts<'runtime' | 'peers'> {
   readonly tokens: TokenStore;

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { NodeNotes } from '@mendlog/core';
 import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core/cluster';
-import type { Clocks } from '../../peers/clocks.js';
-import { isTokenOf, tokenIdOf } from './token-format.js';
+import type { Clocks } from '../../peers/clocks.ts';
+import { isTokenOf, tokenIdOf } from './token-format.ts';
 
 export interface TokenStoreOptions {
   readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;

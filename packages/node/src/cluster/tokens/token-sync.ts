@@ -16,10 +16,10 @@ import {
   type TokenStatus,
   tokensSyncedMs,
 } from '@mendlog/core/cluster';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { isMajorityAlive } from '../../peers/live-majority.js';
-import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { TokenStore } from './token-store.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { isMajorityAlive } from '../../peers/live-majority.ts';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
+import type { TokenStore } from './token-store.ts';
 
 export interface TokenSyncOptions extends CommonParts<'runtime' | 'log' | 'peers'> {
   readonly tokens: TokenStore;

@@ -1,7 +1,7 @@
 /** Finds the tokens that an operator should replace. */
 import { endsInSeparator } from '@mendlog/core/cluster';
-import type { NodeTotals } from '../../protocol/node-status.js';
-import type { TokenStore } from './token-store.js';
+import type { NodeTotals } from '../../protocol/node-status.ts';
+import type { TokenStore } from './token-store.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 /** The shortest lifetime for which a token's expiry is reported. A shorter-lived token is meant to expire. */

@@ -18,24 +18,24 @@ import {
   type SerialOutcome,
 } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
-import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import { packConditionalWrites } from '../../protocol/conditional-writes.js';
-import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
-import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import { rerouted } from '../../quorum/reroute.js';
-import { routeWrites } from '../../quorum/route-writes.js';
+import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
+import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import { rerouted } from '../../quorum/reroute.ts';
+import { routeWrites } from '../../quorum/route-writes.ts';
 import type {
   LastRecords,
   LastRecordsRequest,
   SerialPartitions,
   Uses,
-} from '../../replica/extension-host.js';
-import type { OwnerPorts } from './owner-ports.js';
-import type { PartitionOwners } from './partition-owners.js';
-import type { ConditionPeers } from './peer-calls.js';
-import type { PinnedHeads } from './pinned-heads.js';
-import type { RegisterSweeper } from './register-sweeper.js';
-import type { SerialWrites } from './serial-writes.js';
+} from '../../replica/extension-host.ts';
+import type { OwnerPorts } from './owner-ports.ts';
+import type { PartitionOwners } from './partition-owners.ts';
+import type { ConditionPeers } from './peer-calls.ts';
+import type { PinnedHeads } from './pinned-heads.ts';
+import type { RegisterSweeper } from './register-sweeper.ts';
+import type { SerialWrites } from './serial-writes.ts';
 
 interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'coordinator'> {
   readonly ports: OwnerPorts;

@@ -4,7 +4,7 @@
  */
 import { MendlogError, toMendlogError, type Version } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION, type StoredKey, usedKeysOf } from '@mendlog/core/extensions';
-import type { OwnerPorts } from './owner-ports.js';
+import type { OwnerPorts } from './owner-ports.ts';
 
 interface KeysOfBallot {
   readonly isShared: boolean;

@@ -37,12 +37,12 @@ import {
   type StoredKey,
 } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import type { LastRecords } from '../../replica/extension-host.js';
-import { KeyHomes } from './key-homes.js';
-import type { OwnerPorts } from './owner-ports.js';
-import { mayHaveHole } from './restored-holes.js';
-import type { SerialBallot } from './serial-registers.js';
-import { UsedKeys } from './used-keys.js';
+import type { LastRecords } from '../../replica/extension-host.ts';
+import { KeyHomes } from './key-homes.ts';
+import type { OwnerPorts } from './owner-ports.ts';
+import { mayHaveHole } from './restored-holes.ts';
+import type { SerialBallot } from './serial-registers.ts';
+import { UsedKeys } from './used-keys.ts';
 
 export interface EvaluatedBatch {
   readonly state: BatchState;

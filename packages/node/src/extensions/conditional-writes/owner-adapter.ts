@@ -10,12 +10,12 @@ import {
 import { levelText, majorityOf, type WriteOutcome } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { stateKeyOf } from '../../quorum/key-register.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { Idempotency } from '../idempotency/start.js';
-import type { OwnerPorts } from './owner-ports.js';
-import type { PinnedHeads } from './pinned-heads.js';
-import { errorOf, type RegisterStores, written } from './register-stores.js';
+import { stateKeyOf } from '../../quorum/key-register.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { Idempotency } from '../idempotency/start.ts';
+import type { OwnerPorts } from './owner-ports.ts';
+import type { PinnedHeads } from './pinned-heads.ts';
+import { errorOf, type RegisterStores, written } from './register-stores.ts';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,

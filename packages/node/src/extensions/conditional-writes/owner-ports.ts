@@ -4,8 +4,8 @@ import type { KeyState, StoredKey } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import type { LossEntry, UndoneWindow } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { WrittenGroup } from '../../protocol/record-service.js';
-import type { SerialRegisters } from './serial-registers.js';
+import type { WrittenGroup } from '../../protocol/record-service.ts';
+import type { SerialRegisters } from './serial-registers.ts';
 
 export interface OwnerPorts {
   readonly runtime: Runtime;

@@ -22,9 +22,9 @@ import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/c
 import { type Caller, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { isReplaced } from '../../quorum/key-register.js';
-import { OwnedBallot } from './owned-ballot.js';
-import type { OwnerPorts } from './owner-ports.js';
+import { isReplaced } from '../../quorum/key-register.ts';
+import { OwnedBallot } from './owned-ballot.ts';
+import type { OwnerPorts } from './owner-ports.ts';
 
 interface QueuedWrite {
   readonly request: SerialRequest;

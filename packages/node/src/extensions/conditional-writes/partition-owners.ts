@@ -3,9 +3,9 @@ import { LIMITS, MendlogError, toMendlogError, tooMany } from '@mendlog/core';
 import type { SerialOutcome, SerialRequest } from '@mendlog/core/extensions';
 import { type Caller, CounterAdvanceLimit, refusedWrite } from '@mendlog/core/quorum';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { BatchRounds } from './batch-rounds.js';
-import type { OwnerPorts } from './owner-ports.js';
-import { closing, type OwnerTask, PartitionOwner } from './partition-owner.js';
+import { BatchRounds } from './batch-rounds.ts';
+import type { OwnerPorts } from './owner-ports.ts';
+import { closing, type OwnerTask, PartitionOwner } from './partition-owner.ts';
 
 interface OwnerLimits {
   readonly ownersMax: number;

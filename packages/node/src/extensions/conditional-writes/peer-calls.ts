@@ -3,11 +3,11 @@
 import type { Loaded } from '@mendlog/core';
 import type { SerialOutcome } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { ConditionalWritesInput, LastRecordsInput } from '../../protocol/conditional-writes.js';
-import { mutation, query } from '../../protocol/peer-call.js';
-import { FORWARDED } from '../../protocol/peer-calls/shapes.js';
-import { Bytes, Counter, NoInput, PartitionId } from '../../protocol/schemas.js';
-import type { LastRecords, PeersWith } from '../../replica/extension-host.js';
+import { ConditionalWritesInput, LastRecordsInput } from '../../protocol/conditional-writes.ts';
+import { mutation, query } from '../../protocol/peer-call.ts';
+import { FORWARDED } from '../../protocol/peer-calls/shapes.ts';
+import { Bytes, Counter, NoInput, PartitionId } from '../../protocol/schemas.ts';
+import type { LastRecords, PeersWith } from '../../replica/extension-host.ts';
 
 export const conditionCalls = {
   /** Forwarded writes, for this node to execute as the owner of their partitions. */

@@ -20,8 +20,8 @@ import {
 } from '@mendlog/core';
 import { cutPage } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
-import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.js';
-import type { LastRecords, LastRecordsRequest, Uses } from '../../replica/extension-host.js';
+import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.ts';
+import type { LastRecords, LastRecordsRequest, Uses } from '../../replica/extension-host.ts';
 
 interface Pin {
   readonly id: string;

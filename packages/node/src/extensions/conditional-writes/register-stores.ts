@@ -24,11 +24,11 @@ import {
 } from '@mendlog/core';
 import type { KeyOutcome, KeyQuery, WriteOrder, WriteOutcome } from '@mendlog/core/quorum';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.js';
-import type { WrittenGroup } from '../../protocol/record-service.js';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import type { RegisterStore } from '../../quorum/key-register.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.ts';
+import type { WrittenGroup } from '../../protocol/record-service.ts';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { RegisterStore } from '../../quorum/key-register.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
 export type RegisterStoresParts = Uses<
   'peers' | 'placement' | 'records' | 'coordinator' | 'survey' | 'findLost'

@@ -12,16 +12,16 @@ import {
   usedKeysOf,
 } from '@mendlog/core/extensions';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../common/held-partitions.js';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { OwnerPorts } from './owner-ports.js';
-import type { PartitionOwners } from './partition-owners.js';
-import type { ConditionPeers } from './peer-calls.js';
-import type { RegisterStores } from './register-stores.js';
-import type { SharedBallots } from './shared-ballots.js';
+import { heldPartitions } from '../../common/held-partitions.ts';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { OwnerPorts } from './owner-ports.ts';
+import type { PartitionOwners } from './partition-owners.ts';
+import type { ConditionPeers } from './peer-calls.ts';
+import type { RegisterStores } from './register-stores.ts';
+import type { SharedBallots } from './shared-ballots.ts';
 
 interface SweeperParts extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'entries' | 'changes'> {
   readonly peers: ConditionPeers;

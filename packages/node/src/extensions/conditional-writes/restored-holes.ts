@@ -6,7 +6,7 @@
  * was catching up. An overwritten key leaves a gap in the counters too, so only a log without gaps is known to be whole.
  */
 import { frameCounter, frameTimeMs, toMendlogError } from '@mendlog/core';
-import type { OwnerPorts } from './owner-ports.js';
+import type { OwnerPorts } from './owner-ports.ts';
 
 /** The partition's writes wait for this search. A longer log counts as one that may have a hole. */
 const PAGES_MAX = 256;

@@ -16,9 +16,9 @@ import {
   type RegisterStore,
   replaced,
   stateKeyOf,
-} from '../../quorum/key-register.js';
-import type { RegisterStores, StoreView } from './register-stores.js';
-import type { SharedBallots } from './shared-ballots.js';
+} from '../../quorum/key-register.ts';
+import type { RegisterStores, StoreView } from './register-stores.ts';
+import type { SharedBallots } from './shared-ballots.ts';
 
 export interface SerialBallot extends Ballot<BatchState> {
   readonly store: StoreView;

@@ -32,12 +32,12 @@ import {
   type WriteLevel,
   type WriteOptions,
 } from '@mendlog/core/quorum';
-import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { OwnerPorts } from './owner-ports.js';
-import { outcomeUnknown } from './partition-owner.js';
-import type { PartitionOwners } from './partition-owners.js';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { OwnerPorts } from './owner-ports.ts';
+import { outcomeUnknown } from './partition-owner.ts';
+import type { PartitionOwners } from './partition-owners.ts';
 
 export interface SerialWritesOptions extends Uses<'catalog' | 'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly owners: PartitionOwners;

@@ -9,7 +9,7 @@
 import { MendlogError } from '@mendlog/core';
 import { createdEntry } from '@mendlog/core/cluster';
 import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
-import type { Uses } from '../../replica/extension-host.js';
+import type { Uses } from '../../replica/extension-host.ts';
 
 export class SharedBallots {
   readonly #parts: Uses<'peers' | 'catalog' | 'entries'>;

@@ -1,22 +1,22 @@
 /** Conditional writes: in a serial partition, one owner decides each batch of writes before it is stored. */
 
 import { decodeItems } from '@mendlog/core';
-import { unpackConditionalWrites } from '../../protocol/conditional-writes.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import type { HostWith } from '../../replica/extension-host.js';
-import type { Consumers } from '../consumers/start.js';
-import type { Idempotency } from '../idempotency/start.js';
-import { ConditionalWrites } from './conditional-writes.js';
-import { ownerPorts } from './owner-adapter.js';
-import { PartitionOwners } from './partition-owners.js';
-import type { conditionCalls } from './peer-calls.js';
-import { PinnedHeads } from './pinned-heads.js';
-import { RegisterStores } from './register-stores.js';
-import { RegisterSweeper } from './register-sweeper.js';
-import { SerialRegisters } from './serial-registers.js';
-import { SerialWrites } from './serial-writes.js';
-import { SharedBallots } from './shared-ballots.js';
+import { unpackConditionalWrites } from '../../protocol/conditional-writes.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { HostWith } from '../../replica/extension-host.ts';
+import type { Consumers } from '../consumers/start.ts';
+import type { Idempotency } from '../idempotency/start.ts';
+import { ConditionalWrites } from './conditional-writes.ts';
+import { ownerPorts } from './owner-adapter.ts';
+import { PartitionOwners } from './partition-owners.ts';
+import type { conditionCalls } from './peer-calls.ts';
+import { PinnedHeads } from './pinned-heads.ts';
+import { RegisterStores } from './register-stores.ts';
+import { RegisterSweeper } from './register-sweeper.ts';
+import { SerialRegisters } from './serial-registers.ts';
+import { SerialWrites } from './serial-writes.ts';
+import { SharedBallots } from './shared-ballots.ts';
 
 export interface RunningConditions {
   readonly conditions: ConditionalWrites;

@@ -15,7 +15,7 @@ import {
   type SerialRequest,
   type StoredKey,
 } from '@mendlog/core/extensions';
-import type { KeyHomes } from './key-homes.js';
+import type { KeyHomes } from './key-homes.ts';
 
 type Ports = Pick<KeyHomes, 'read' | 'put' | 'hasSlots'>;
 

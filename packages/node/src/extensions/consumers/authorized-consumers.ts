@@ -1,9 +1,9 @@
 /** Lists consumers for a token: applies its name prefix and hides partitions that it cannot access. */
 import { allowsCluster, seesPartition } from '@mendlog/core/cluster';
-import { fullName, withoutPrefix } from '../../api/calls/authorization/tenant-names.js';
-import type { TokenHandlers } from '../../protocol/handler-types.js';
-import { forbidden, type Identity } from '../../protocol/identity.js';
-import type { consumers as declared } from './procedures.js';
+import { fullName, withoutPrefix } from '../../api/calls/authorization/tenant-names.ts';
+import type { TokenHandlers } from '../../protocol/handler-types.ts';
+import { forbidden, type Identity } from '../../protocol/identity.ts';
+import type { consumers as declared } from './procedures.ts';
 
 const PAGE_CONSUMERS = 500;
 

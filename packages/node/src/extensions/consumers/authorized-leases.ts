@@ -1,9 +1,9 @@
 /** Consumer lease handlers for a token: checks its read permission and applies its partition prefix. */
 import { allowsPartition } from '@mendlog/core/cluster';
-import { fullName } from '../../api/calls/authorization/tenant-names.js';
-import type { TokenHandlers } from '../../protocol/handler-types.js';
-import { expectPartition, type Identity } from '../../protocol/identity.js';
-import type { leases as declared } from './procedures.js';
+import { fullName } from '../../api/calls/authorization/tenant-names.ts';
+import type { TokenHandlers } from '../../protocol/handler-types.ts';
+import { expectPartition, type Identity } from '../../protocol/identity.ts';
+import type { leases as declared } from './procedures.ts';
 
 type LeaseHandlers = TokenHandlers<typeof declared>;
 

@@ -7,10 +7,10 @@ import { LIMITS, toMendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION, LIMIT_WARNING_SHARE, type LimitUsage } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { RequestCaller } from '../../protocol/request-caller.js';
-import { type ConsumerRegistry, RECLAIMED_MAX } from './consumer-registry.js';
-import { partitionOf } from './consumer-store.js';
-import type { HeadSources } from './partition-heads.js';
+import { RequestCaller } from '../../protocol/request-caller.ts';
+import { type ConsumerRegistry, RECLAIMED_MAX } from './consumer-registry.ts';
+import { partitionOf } from './consumer-store.ts';
+import type { HeadSources } from './partition-heads.ts';
 
 interface CensusParts extends HeadSources {
   readonly runtime: Runtime;

@@ -9,10 +9,10 @@
  */
 
 import { handledRecords } from '@mendlog/core/extensions';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { Uses } from '../../replica/extension-host.js';
-import { type ConsumerStore, consumerId, type Progress, READ_CONSUMERS_MAX } from './consumer-store.js';
-import type { ConsumerPeers } from './peer-calls.js';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { type ConsumerStore, consumerId, type Progress, READ_CONSUMERS_MAX } from './consumer-store.ts';
+import type { ConsumerPeers } from './peer-calls.ts';
 
 /** Resolves to how far a partition may be trimmed, up to the given counter. */
 export type TrimLimit = (counter: number) => Promise<number>;

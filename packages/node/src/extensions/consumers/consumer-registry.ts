@@ -6,10 +6,10 @@
 import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases, limitError } from '@mendlog/core/extensions';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
-import { KeyedMutex } from '../../common/keyed-mutex.js';
-import { type OriginalCaller, originalCallerOf } from '../../protocol/identity.js';
-import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import { type OriginalCaller, originalCallerOf } from '../../protocol/identity.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 import {
   ConsumerStore,
   consumerId,
@@ -17,13 +17,13 @@ import {
   partitionOf,
   READ_CONSUMERS_MAX,
   type StoredConsumer,
-} from './consumer-store.js';
-import { expectMayRun } from './expect-may-run.js';
-import { LeaseElection } from './lease-election.js';
-import { LeasePolls } from './lease-polls.js';
-import type { ConsumerState } from './messages.js';
-import { partitionHeads } from './partition-heads.js';
-import type { ConsumerPeers } from './peer-calls.js';
+} from './consumer-store.ts';
+import { expectMayRun } from './expect-may-run.ts';
+import { LeaseElection } from './lease-election.ts';
+import { LeasePolls } from './lease-polls.ts';
+import type { ConsumerState } from './messages.ts';
+import { partitionHeads } from './partition-heads.ts';
+import type { ConsumerPeers } from './peer-calls.ts';
 
 export interface ConsumerRegistryOptions
   extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey'> {

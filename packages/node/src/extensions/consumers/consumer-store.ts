@@ -23,8 +23,8 @@ import {
 import { CONSUMERS_PARTITION, importedUntilKey, RESTRICTION_PREFIX } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { TailCursor } from '@mendlog/transport/tail';
-import type { RecordService } from '../../protocol/record-service.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { RecordService } from '../../protocol/record-service.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
 
 export interface Progress {
   readonly generation: string;

@@ -1,6 +1,6 @@
 /** Decides who may run a consumer. Running it moves its position, so anyone else who does makes it miss records. */
 import { MendlogError } from '@mendlog/core';
-import type { OriginalCaller } from '../../protocol/identity.js';
+import type { OriginalCaller } from '../../protocol/identity.ts';
 
 interface Guarded {
   readonly name: string;

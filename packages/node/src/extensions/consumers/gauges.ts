@@ -3,12 +3,12 @@
 import { cursorPages } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Metric } from '../../api/metrics/metric-text.js';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import { RequestCaller } from '../../protocol/request-caller.js';
-import type { ConsumerRegistry } from './consumer-registry.js';
-import type { ConsumerState } from './messages.js';
-import type { HeadSources } from './partition-heads.js';
+import type { Metric } from '../../api/metrics/metric-text.ts';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import { RequestCaller } from '../../protocol/request-caller.ts';
+import type { ConsumerRegistry } from './consumer-registry.ts';
+import type { ConsumerState } from './messages.ts';
+import type { HeadSources } from './partition-heads.ts';
 
 const GAUGES: readonly (readonly [string, string, (consumer: ConsumerState) => number | undefined])[] = [
   ['mendlog_consumer_lag_records', 'Records that a consumer has yet to handle, at most', ({ lag }) => lag],

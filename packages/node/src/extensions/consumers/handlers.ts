@@ -3,10 +3,10 @@
  * consumers' leases.
  */
 
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { ConsumerRegistry } from './consumer-registry.js';
-import { consumerId } from './consumer-store.js';
-import type { consumers, leases } from './procedures.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { ConsumerRegistry } from './consumer-registry.ts';
+import { consumerId } from './consumer-store.ts';
+import type { consumers, leases } from './procedures.ts';
 
 export interface ConsumerHandlers {
   readonly consumers: Handlers<typeof consumers>;

@@ -1,8 +1,8 @@
 /** Tells the consumers of a partition that records were imported into it while this node was stopped. */
 
 import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
-import type { Uses } from '../../replica/extension-host.js';
-import type { ConsumerStore } from './consumer-store.js';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { ConsumerStore } from './consumer-store.ts';
 
 export interface ImportNoticesOptions extends Uses<'runtime' | 'log' | 'lineage' | 'clocks'> {
   readonly stored: ConsumerStore;

@@ -8,8 +8,8 @@ import {
   LeaseVotes,
 } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Uses } from '../../replica/extension-host.js';
-import type { ConsumerPeers } from './peer-calls.js';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { ConsumerPeers } from './peer-calls.ts';
 
 interface ElectionParts extends Uses<'runtime' | 'placement'> {
   readonly peers: ConsumerPeers;

@@ -6,10 +6,10 @@
 
 import { LIMITS, lruCache } from '@mendlog/core';
 import type { ConsumerLeases } from '@mendlog/core/extensions';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
-import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX, type StoredConsumer } from './consumer-store.js';
-import type { HeldLease, LeaseState, WantedLease } from './messages.js';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX, type StoredConsumer } from './consumer-store.ts';
+import type { HeldLease, LeaseState, WantedLease } from './messages.ts';
 
 interface LeasePollsParts extends Uses<'runtime' | 'catalog'> {
   readonly stored: ConsumerStore;

@@ -10,7 +10,7 @@ import {
   NodeId,
   PartitionId,
   VersionShape,
-} from '../../protocol/schemas.js';
+} from '../../protocol/schemas.ts';
 
 const Place = ArrivalShape.extend({ node: NodeId });
 const PLACES_MAX = 1000;

@@ -4,9 +4,9 @@
  */
 
 import { VERSION_HIGHEST } from '@mendlog/core';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
 export type HeadSources = Uses<'store' | 'peers' | 'placement'>;
 

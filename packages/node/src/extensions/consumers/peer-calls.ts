@@ -2,10 +2,10 @@
 
 import type { Handled, LeaseVote } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { mutation, query } from '../../protocol/peer-call.js';
-import { PartitionOnly } from '../../protocol/peer-calls/shapes.js';
-import { ArrivalShape, Counter, NodeId } from '../../protocol/schemas.js';
-import type { PeersWith } from '../../replica/extension-host.js';
+import { mutation, query } from '../../protocol/peer-call.ts';
+import { PartitionOnly } from '../../protocol/peer-calls/shapes.ts';
+import { ArrivalShape, Counter, NodeId } from '../../protocol/schemas.ts';
+import type { PeersWith } from '../../replica/extension-host.ts';
 
 export const consumerCalls = {
   /**

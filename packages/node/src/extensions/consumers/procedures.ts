@@ -5,12 +5,12 @@ import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, CONSUMERS_PARTITION } from '@
 import { TokenId } from '@mendlog/storage/formats';
 import type { TailCursor } from '@mendlog/transport/tail';
 import { z } from 'zod';
-import { mutation, query } from '../../api/calls/json-call.js';
-import { WRITE_ERRORS } from '../../api/calls/records/procedures.js';
-import { Position } from '../../api/calls/time-input.js';
-import { mutation as binaryMutation } from '../../protocol/binary-call.js';
-import { ConsumerName, Counter, PageLimit, PartitionId } from '../../protocol/schemas.js';
-import { ConsumerState, type LeaseState, TailCursorShape, TokenIds } from './messages.js';
+import { mutation, query } from '../../api/calls/json-call.ts';
+import { WRITE_ERRORS } from '../../api/calls/records/procedures.ts';
+import { Position } from '../../api/calls/time-input.ts';
+import { mutation as binaryMutation } from '../../protocol/binary-call.ts';
+import { ConsumerName, Counter, PageLimit, PartitionId } from '../../protocol/schemas.ts';
+import { ConsumerState, type LeaseState, TailCursorShape, TokenIds } from './messages.ts';
 
 /** All calls run on the node that holds the leases. */
 const ROUTE = { coordinatorOf: CONSUMERS_PARTITION };

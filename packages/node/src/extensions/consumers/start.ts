@@ -1,18 +1,18 @@
 /** Consumers: named readers whose position the cluster stores, and of which one process at a time is running. */
 
 import { handledRecords } from '@mendlog/core/extensions';
-import type { Metric } from '../../api/metrics/metric-text.js';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { HostWith } from '../../replica/extension-host.js';
-import { ConsumerCensus } from './consumer-census.js';
-import { ConsumerLimit } from './consumer-limit.js';
-import { ConsumerRegistry } from './consumer-registry.js';
-import { consumerGauges } from './gauges.js';
-import type { ConsumerHandlers } from './handlers.js';
-import { consumersOnNode } from './handlers.js';
-import { ImportNotices } from './import-notices.js';
-import type { consumerCalls } from './peer-calls.js';
+import type { Metric } from '../../api/metrics/metric-text.ts';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { HostWith } from '../../replica/extension-host.ts';
+import { ConsumerCensus } from './consumer-census.ts';
+import { ConsumerLimit } from './consumer-limit.ts';
+import { ConsumerRegistry } from './consumer-registry.ts';
+import { consumerGauges } from './gauges.ts';
+import type { ConsumerHandlers } from './handlers.ts';
+import { consumersOnNode } from './handlers.ts';
+import { ImportNotices } from './import-notices.ts';
+import type { consumerCalls } from './peer-calls.ts';
 
 export interface Consumers {
   readonly registry: ConsumerRegistry;

@@ -34,11 +34,11 @@ import {
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, expectNotBallots, RECEIPT_PREFIX } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
-import type { Erasure, Victim } from './messages.js';
-import type { ErasurePeers } from './peer-calls.js';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { ConditionalWrites } from '../conditional-writes/conditional-writes.ts';
+import type { Erasure, Victim } from './messages.ts';
+import type { ErasurePeers } from './peer-calls.ts';
 
 export interface ErasingParts
   extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog'>,

@@ -1,16 +1,16 @@
 /** Handlers for erasing and wiping, on nodes and gateways. */
 
 import { MendlogError } from '@mendlog/core';
-import { fullName } from '../../api/calls/authorization/tenant-names.js';
-import type { Nodes } from '../../api/calls/cluster-nodes.js';
-import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import type { CallsOf, Handlers, LocalHandlers, TokenHandlers } from '../../protocol/handler-types.js';
-import { expectPartition, type Identity } from '../../protocol/identity.js';
-import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { type ErasingParts, eraseRecords } from './erase-records.js';
-import type { erasureCalls } from './peer-calls.js';
-import type { erasure } from './procedures.js';
-import { advanceWipe, type WipingParts } from './wipe-cluster.js';
+import { fullName } from '../../api/calls/authorization/tenant-names.ts';
+import type { Nodes } from '../../api/calls/cluster-nodes.ts';
+import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import type { CallsOf, Handlers, LocalHandlers, TokenHandlers } from '../../protocol/handler-types.ts';
+import { expectPartition, type Identity } from '../../protocol/identity.ts';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
+import { type ErasingParts, eraseRecords } from './erase-records.ts';
+import type { erasureCalls } from './peer-calls.ts';
+import type { erasure } from './procedures.ts';
+import { advanceWipe, type WipingParts } from './wipe-cluster.ts';
 
 const FORWARD_TIMEOUT_MS = 120_000;
 

@@ -4,7 +4,7 @@
  */
 import { type CompleteStore, MendlogError, messageOf } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { NodeWipe } from './messages.js';
+import type { NodeWipe } from './messages.ts';
 
 interface LocalWipesParts {
   readonly self: string;

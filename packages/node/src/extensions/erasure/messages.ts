@@ -3,7 +3,7 @@
  */
 import { LIMITS, WIPE_STEPS } from '@mendlog/core';
 import { z } from 'zod';
-import { NodeId, PartitionId, VersionText } from '../../protocol/schemas.js';
+import { NodeId, PartitionId, VersionText } from '../../protocol/schemas.ts';
 
 export const EraseInput = z.strictObject({
   partitionId: PartitionId,

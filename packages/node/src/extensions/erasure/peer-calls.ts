@@ -2,10 +2,10 @@
 
 import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';
-import { mutation, query } from '../../protocol/peer-call.js';
-import { PartitionId, VersionShape } from '../../protocol/schemas.js';
-import type { PeersWith } from '../../replica/extension-host.js';
-import { EraseInput, type Erasure, type NodeWipe, type Victim, type WipeState } from './messages.js';
+import { mutation, query } from '../../protocol/peer-call.ts';
+import { PartitionId, VersionShape } from '../../protocol/schemas.ts';
+import type { PeersWith } from '../../replica/extension-host.ts';
+import { EraseInput, type Erasure, type NodeWipe, type Victim, type WipeState } from './messages.ts';
 
 export const erasureCalls = {
   /** Asks the partition's coordinator to erase records. `by` names the caller, for the healing history. */

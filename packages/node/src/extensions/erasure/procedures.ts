@@ -1,9 +1,9 @@
 /** Calls that remove records for good. */
 import { BALLOTS_NAMES } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { mutation } from '../../api/calls/json-call.js';
-import { WRITE_ERRORS } from '../../api/calls/records/procedures.js';
-import { EraseInput, ErasureShape, WipeShape } from './messages.js';
+import { mutation } from '../../api/calls/json-call.ts';
+import { WRITE_ERRORS } from '../../api/calls/records/procedures.ts';
+import { EraseInput, ErasureShape, WipeShape } from './messages.ts';
 
 export const erasure = {
   /** Erases records by version. A token needs `read` on the partition as well as `administer`. */

@@ -1,15 +1,15 @@
 /** Erasure: removes single appended records, and wipes removed values from all files. */
 
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { HostWith } from '../../replica/extension-host.js';
-import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
-import type { Search } from '../search/start.js';
-import { eraseRecords, victimsHere } from './erase-records.js';
-import { erasureOnNode } from './handlers.js';
-import { LocalWipes } from './local-wipes.js';
-import type { erasureCalls } from './peer-calls.js';
-import type { erasure } from './procedures.js';
-import { type WipingParts, wipeStateOf } from './wipe-cluster.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { HostWith } from '../../replica/extension-host.ts';
+import type { ConditionalWrites } from '../conditional-writes/conditional-writes.ts';
+import type { Search } from '../search/start.ts';
+import { eraseRecords, victimsHere } from './erase-records.ts';
+import { erasureOnNode } from './handlers.ts';
+import { LocalWipes } from './local-wipes.ts';
+import type { erasureCalls } from './peer-calls.ts';
+import type { erasure } from './procedures.ts';
+import { type WipingParts, wipeStateOf } from './wipe-cluster.ts';
 
 export function startErasure(
   host: HostWith<typeof erasureCalls>,

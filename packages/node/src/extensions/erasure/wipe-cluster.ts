@@ -12,15 +12,15 @@
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
 import { holdsBallots } from '@mendlog/core/extensions';
-import type { NodeTotals } from '../../protocol/node-status.js';
-import type { ReplicaProblem } from '../../protocol/proof-messages.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import { ReplicaReaders } from '../../repair/verification/replica-readers.js';
-import type { RepairAccess, Uses } from '../../replica/extension-host.js';
-import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
-import type { LocalWipes } from './local-wipes.js';
-import type { NodeWipe, WipeState, WipeStatus } from './messages.js';
-import type { ErasurePeers } from './peer-calls.js';
+import type { NodeTotals } from '../../protocol/node-status.ts';
+import type { ReplicaProblem } from '../../protocol/proof-messages.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import { ReplicaReaders } from '../../repair/verification/replica-readers.ts';
+import type { RepairAccess, Uses } from '../../replica/extension-host.ts';
+import type { ConditionalWrites } from '../conditional-writes/conditional-writes.ts';
+import type { LocalWipes } from './local-wipes.ts';
+import type { NodeWipe, WipeState, WipeStatus } from './messages.ts';
+import type { ErasurePeers } from './peer-calls.ts';
 
 export interface WipingParts
   extends Uses<'runtime' | 'log' | 'incarnation' | 'store' | 'diskMonitor' | 'placement' | 'catalog'>,

@@ -36,12 +36,12 @@ import {
 import { mayHaveStored, requestAbandoned } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { WrittenGroup } from '../../protocol/record-service.js';
-import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import type { GroupWriter } from '../../quorum/group-writer.js';
-import { type Ballot, isReplaced, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
-import { coalescingRequests } from '../../quorum/request-coalescer.js';
-import type { Uses } from '../../replica/extension-host.js';
+import type { WrittenGroup } from '../../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import type { GroupWriter } from '../../quorum/group-writer.ts';
+import { type Ballot, isReplaced, KeyRegister, type RegisterStore } from '../../quorum/key-register.ts';
+import { coalescingRequests } from '../../quorum/request-coalescer.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
 interface FirstUsesParts extends Uses<'runtime' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'write'>;

@@ -27,14 +27,14 @@ import {
   type WriteLevel,
 } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { KeyedAppend, KeyedResult, WrittenGroup } from '../../protocol/record-service.js';
-import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import type { GroupOptions, GroupWriter } from '../../quorum/group-writer.js';
-import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
-import type { Uses } from '../../replica/extension-host.js';
-import { type FirstUses, unconfirmed } from './first-uses.js';
-import type { RecordedDrops } from './recorded-drops.js';
+import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import type { KeyedAppend, KeyedResult, WrittenGroup } from '../../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import type { GroupOptions, GroupWriter } from '../../quorum/group-writer.ts';
+import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { type FirstUses, unconfirmed } from './first-uses.ts';
+import type { RecordedDrops } from './recorded-drops.ts';
 
 export interface KeyedAppendsOptions extends Uses<'runtime' | 'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly writer: GroupWriter;

@@ -6,10 +6,10 @@
 import { draftOf, isSerialPartition, LIMITS, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import type { GroupWriter } from '../../quorum/group-writer.js';
-import type { RegisterStore } from '../../quorum/key-register.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { GroupWriter } from '../../quorum/group-writer.ts';
+import type { RegisterStore } from '../../quorum/key-register.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
 interface RecordedDropsParts extends Uses<'catalog' | 'entries' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'write'>;

@@ -4,11 +4,11 @@
  */
 
 import { cursorPages, draftOf, MendlogError, putKey } from '@mendlog/core';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import type { GroupWriter } from '../../quorum/group-writer.js';
-import type { RegisterStore } from '../../quorum/key-register.js';
-import { coalescingRequests } from '../../quorum/request-coalescer.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { GroupWriter } from '../../quorum/group-writer.ts';
+import type { RegisterStore } from '../../quorum/key-register.ts';
+import { coalescingRequests } from '../../quorum/request-coalescer.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
 interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'coordinator' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'writeJoined'>;

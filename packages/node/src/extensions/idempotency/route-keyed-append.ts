@@ -2,14 +2,14 @@
 
 import { isDraining, type MendlogError } from '@mendlog/core';
 import { sendWithRetries } from '@mendlog/core/quorum';
-import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
-import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { isTransient, retriesFor, SENDS_MAX } from '../../quorum/group-writer.js';
-import { missesLiveReplicas } from '../../quorum/reroute.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { KeyedAppends } from './keyed-appends.js';
-import type { IdempotencyPeers } from './peer-calls.js';
+import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
+import { isTransient, retriesFor, SENDS_MAX } from '../../quorum/group-writer.ts';
+import { missesLiveReplicas } from '../../quorum/reroute.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { KeyedAppends } from './keyed-appends.ts';
+import type { IdempotencyPeers } from './peer-calls.ts';
 
 interface KeyedRoutes extends Uses<'runtime' | 'placement'> {
   readonly peers: IdempotencyPeers;

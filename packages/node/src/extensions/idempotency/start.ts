@@ -1,18 +1,18 @@
 /** Idempotency keys: an append that is repeated with the same key is stored once. */
 
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
-import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import { GroupWriter } from '../../quorum/group-writer.js';
-import type { RegisterStore } from '../../quorum/key-register.js';
-import type { HostWith } from '../../replica/extension-host.js';
-import { FirstUses } from './first-uses.js';
-import { KeyedAppends, registerNameOf } from './keyed-appends.js';
-import type { idempotencyCalls } from './peer-calls.js';
-import { RecordedDrops } from './recorded-drops.js';
-import { registerStores } from './register-store.js';
-import { routeKeyedAppend } from './route-keyed-append.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import { GroupWriter } from '../../quorum/group-writer.ts';
+import type { RegisterStore } from '../../quorum/key-register.ts';
+import type { HostWith } from '../../replica/extension-host.ts';
+import { FirstUses } from './first-uses.ts';
+import { KeyedAppends, registerNameOf } from './keyed-appends.ts';
+import type { idempotencyCalls } from './peer-calls.ts';
+import { RecordedDrops } from './recorded-drops.ts';
+import { registerStores } from './register-store.ts';
+import { routeKeyedAppend } from './route-keyed-append.ts';
 
 /** Executes an append in place of this extension, or returns undefined to leave it to this one. */
 type Diversion = (append: KeyedAppend, caller: RequestCaller) => Promise<KeyedResult> | undefined;

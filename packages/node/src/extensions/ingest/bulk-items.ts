@@ -2,13 +2,13 @@
 
 import { type ErrorShape, MendlogError } from '@mendlog/core';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
-import type { BodyAccount } from '../../api/overload/body-budget.js';
-import { skipSpace } from '../../common/json-values.js';
-import { linesOf } from '../../common/split-input.js';
-import { malformedBody, partitionFrom } from './events.js';
-import { fieldOf } from './json-text.js';
-import { INGEST_LIMITS } from './limits.js';
+import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.ts';
+import type { BodyAccount } from '../../api/overload/body-budget.ts';
+import { skipSpace } from '../../common/json-values.ts';
+import { linesOf } from '../../common/split-input.ts';
+import { malformedBody, partitionFrom } from './events.ts';
+import { fieldOf } from './json-text.ts';
+import { INGEST_LIMITS } from './limits.ts';
 
 const ACTIONS = ['index', 'create', 'update', 'delete'] as const;
 /**

@@ -1,8 +1,8 @@
 /** Tracks what became of each item of a bulk request, whose documents are appended in batches per partition. */
 
 import { type ErrorShape, partsOf } from '@mendlog/core';
-import type { BulkItem } from './bulk-items.js';
-import type { EventSource, Events } from './events.js';
+import type { BulkItem } from './bulk-items.ts';
+import type { EventSource, Events } from './events.ts';
 
 export interface ItemOutcome {
   readonly item: BulkItem;

@@ -1,10 +1,10 @@
 /** Results and errors in Elasticsearch's format, with the statuses that make its clients retry what can succeed. */
 import type { ServerResponse } from 'node:http';
 import { ERROR_CODES, type ErrorShape } from '@mendlog/core';
-import { sendJson } from '../../api/http/rest-responses.js';
-import type { BulkItem } from './bulk-items.js';
-import type { ItemOutcome } from './bulk-write.js';
-import { INGEST_LIMITS } from './limits.js';
+import { sendJson } from '../../api/http/rest-responses.ts';
+import type { BulkItem } from './bulk-items.ts';
+import type { ItemOutcome } from './bulk-write.ts';
+import { INGEST_LIMITS } from './limits.ts';
 
 /** The maximum JSON size of one item's result, excluding its index name and a full error reason. */
 const RESULT_BYTES_MAX = 128;

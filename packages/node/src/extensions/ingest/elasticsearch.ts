@@ -2,19 +2,19 @@
 
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { admitRequest } from '../../api/calls/call-pipeline.js';
-import { unsupportedCondition } from '../../api/calls/condition-headers.js';
-import { valid } from '../../api/calls/error-shape.js';
-import { asText, type Exchange } from '../../api/http/log-body.js';
-import { withoutRepeats } from '../../api/http/rest.js';
-import { refuse, sendJson } from '../../api/http/rest-responses.js';
-import { WriteLevel } from '../../protocol/schemas.js';
-import { parseBulk } from './bulk-items.js';
-import { BulkWrite, type ItemOutcome } from './bulk-write.js';
-import { handshakeResponse } from './elasticsearch-handshake.js';
-import { isTemporary, responseBytesOf, sendError, sendOutcomes } from './elasticsearch-responses.js';
-import { INGEST, ingestBody } from './ingest-request.js';
-import { rejectionLogOf } from './rejection-log.js';
+import { admitRequest } from '../../api/calls/call-pipeline.ts';
+import { unsupportedCondition } from '../../api/calls/condition-headers.ts';
+import { valid } from '../../api/calls/error-shape.ts';
+import { asText, type Exchange } from '../../api/http/log-body.ts';
+import { withoutRepeats } from '../../api/http/rest.ts';
+import { refuse, sendJson } from '../../api/http/rest-responses.ts';
+import { WriteLevel } from '../../protocol/schemas.ts';
+import { parseBulk } from './bulk-items.ts';
+import { BulkWrite, type ItemOutcome } from './bulk-write.ts';
+import { handshakeResponse } from './elasticsearch-handshake.ts';
+import { isTemporary, responseBytesOf, sendError, sendOutcomes } from './elasticsearch-responses.ts';
+import { INGEST, ingestBody } from './ingest-request.ts';
+import { rejectionLogOf } from './rejection-log.ts';
 
 /** The query parameters of `_bulk`. Others that clients add, such as `refresh` and `timeout`, are ignored. */
 const BulkQuery = z.object({ consistency: WriteLevel.optional() });

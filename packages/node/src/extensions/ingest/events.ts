@@ -1,6 +1,6 @@
 /** What the decoders of all log formats produce. */
 import { LIMITS, MendlogError, messageOf, PARTITION_NAME_PATTERN } from '@mendlog/core';
-import { INGEST_LIMITS } from './limits.js';
+import { INGEST_LIMITS } from './limits.ts';
 
 export const DEFAULT_PARTITION = 'logs';
 

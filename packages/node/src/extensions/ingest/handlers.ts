@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { checkIdempotencyKey } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { RecordService } from '../../protocol/record-service.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { GroupWriter } from '../../quorum/group-writer.js';
-import { type IngestInput, type IngestReport, storeEvents } from './store-events.js';
+import type { RecordService } from '../../protocol/record-service.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { GroupWriter } from '../../quorum/group-writer.ts';
+import { type IngestInput, type IngestReport, storeEvents } from './store-events.ts';
 
 type Append = (partition: string, values: Uint8Array[]) => Promise<unknown>;
 

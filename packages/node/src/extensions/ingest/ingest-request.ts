@@ -3,21 +3,21 @@
 import { BALLOTS_NAMES, expectNotBallots } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { z } from 'zod';
-import { admitRequest, handleAdmitted } from '../../api/calls/call-pipeline.js';
-import { valid } from '../../api/calls/error-shape.js';
-import { withIdempotencyHeader } from '../../api/http/call-context.js';
-import { type Exchange, readLogBody, withBodyAccount } from '../../api/http/log-body.js';
-import { mediaTypeOf } from '../../api/http/request-body.js';
-import { refuse } from '../../api/http/rest-responses.js';
-import type { Route } from '../../api/http/routes.js';
-import type { BodyAccount } from '../../api/overload/body-budget.js';
-import { policyOf } from '../../protocol/call-policy.js';
-import { PartitionId } from '../../protocol/schemas.js';
-import type { EventSource } from './events.js';
-import { type IngestProtocol, PARTITION_HEADER } from './ingest-protocols.js';
-import { INGEST_LIMITS } from './limits.js';
-import { rejectionLogOf } from './rejection-log.js';
-import { type IngestInput, IngestReport } from './store-events.js';
+import { admitRequest, handleAdmitted } from '../../api/calls/call-pipeline.ts';
+import { valid } from '../../api/calls/error-shape.ts';
+import { withIdempotencyHeader } from '../../api/http/call-context.ts';
+import { type Exchange, readLogBody, withBodyAccount } from '../../api/http/log-body.ts';
+import { mediaTypeOf } from '../../api/http/request-body.ts';
+import { refuse } from '../../api/http/rest-responses.ts';
+import type { Route } from '../../api/http/routes.ts';
+import type { BodyAccount } from '../../api/overload/body-budget.ts';
+import { policyOf } from '../../protocol/call-policy.ts';
+import { PartitionId } from '../../protocol/schemas.ts';
+import type { EventSource } from './events.ts';
+import { type IngestProtocol, PARTITION_HEADER } from './ingest-protocols.ts';
+import { INGEST_LIMITS } from './limits.ts';
+import { rejectionLogOf } from './rejection-log.ts';
+import { type IngestInput, IngestReport } from './store-events.ts';
 
 /**
  * Bodies up to this size are decoded at once, without waiting for an event-loop iteration of their own, so that those

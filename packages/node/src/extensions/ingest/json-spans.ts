@@ -11,8 +11,8 @@ import {
   skipSpace,
   TO_CLOSING,
   valueEnd,
-} from '../../common/json-values.js';
-import { malformedBody } from './events.js';
+} from '../../common/json-values.ts';
+import { malformedBody } from './events.ts';
 
 /** A part of the body that holds one JSON value. */
 export interface Span {

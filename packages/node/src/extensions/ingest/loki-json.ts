@@ -1,10 +1,10 @@
 /** Decodes a Loki push request in JSON: `{"streams": [{"stream": labels, "values": [[ns, line, metadata]]}]}`. */
 
-import { ARRAY } from '../../common/json-values.js';
-import { decodeOne, type EventSource, type Events, type LogEvent, malformedBody } from './events.js';
-import { bytesOf, childrenOf, membersOf, rootOf } from './json-spans.js';
-import { parseExactly } from './json-text.js';
-import { lokiEvent, type Stream, streamOf } from './loki-record.js';
+import { ARRAY } from '../../common/json-values.ts';
+import { decodeOne, type EventSource, type Events, type LogEvent, malformedBody } from './events.ts';
+import { bytesOf, childrenOf, membersOf, rootOf } from './json-spans.ts';
+import { parseExactly } from './json-text.ts';
+import { lokiEvent, type Stream, streamOf } from './loki-record.ts';
 
 export function lokiJsonEvents(body: Buffer, partition: string | undefined): EventSource {
   function* events(): Events {

@@ -2,12 +2,12 @@
 import { MendlogError, messageOf } from '@mendlog/core';
 import { snappyUncompress, snappyUncompressor } from 'hysnappy';
 import protobuf from 'protobufjs';
-import type { BodyAccount } from '../../api/overload/body-budget.js';
-import { decodeOne, type EventSource, type Events, type LogEvent, malformedBody } from './events.js';
-import { fieldOf, losslessText, stringOf } from './json-text.js';
-import { INGEST_LIMITS } from './limits.js';
-import { lokiEvent, type Stream, streamOf } from './loki-record.js';
-import { decoderOf, fieldsOf, lastFieldOf } from './protobuf.js';
+import type { BodyAccount } from '../../api/overload/body-budget.ts';
+import { decodeOne, type EventSource, type Events, type LogEvent, malformedBody } from './events.ts';
+import { fieldOf, losslessText, stringOf } from './json-text.ts';
+import { INGEST_LIMITS } from './limits.ts';
+import { lokiEvent, type Stream, streamOf } from './loki-record.ts';
+import { decoderOf, fieldsOf, lastFieldOf } from './protobuf.ts';
 
 /** Field numbers. */
 const [STREAMS, LABELS, ENTRIES] = [1, 1, 2] as const;

@@ -5,9 +5,9 @@
  */
 
 import { z } from 'zod';
-import { isoTimeOf } from '../../common/iso-time.js';
-import { type LogEvent, partitionFrom } from './events.js';
-import { fieldOf, member, objectJson } from './json-text.js';
+import { isoTimeOf } from '../../common/iso-time.ts';
+import { type LogEvent, partitionFrom } from './events.ts';
+import { fieldOf, member, objectJson } from './json-text.ts';
 
 export interface Stream {
   readonly partition: string;

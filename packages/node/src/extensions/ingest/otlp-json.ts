@@ -1,10 +1,10 @@
 /** Decodes an `ExportLogsServiceRequest` in OTLP/JSON. */
 
-import { ARRAY } from '../../common/json-values.js';
-import type { EventSource, Events, LogEvent } from './events.js';
-import { bytesOf, childrenOf, membersOf, rootOf, type Span } from './json-spans.js';
-import { parseExactly } from './json-text.js';
-import { otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.js';
+import { ARRAY } from '../../common/json-values.ts';
+import type { EventSource, Events, LogEvent } from './events.ts';
+import { bytesOf, childrenOf, membersOf, rootOf, type Span } from './json-spans.ts';
+import { parseExactly } from './json-text.ts';
+import { otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.ts';
 
 export function otlpJsonEvents(body: Buffer, partition: string | undefined): EventSource {
   function* events(): Events {

@@ -1,7 +1,7 @@
 /** Decodes an `ExportLogsServiceRequest` in protobuf. */
-import type { EventSource, Events } from './events.js';
-import { type Origin, otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.js';
-import { decoderOf, fieldsOf, lastFieldOf } from './protobuf.js';
+import type { EventSource, Events } from './events.ts';
+import { type Origin, otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.ts';
+import { decoderOf, fieldsOf, lastFieldOf } from './protobuf.ts';
 
 /** Field numbers. */
 const [RESOURCE_LOGS, RESOURCE, SCOPE_LOGS, SCOPE, LOG_RECORDS] = [1, 1, 2, 1, 2] as const;

@@ -3,11 +3,11 @@
  * decoder uses too. Functions throw for input that has another shape.
  */
 
-import { isoTimeOf } from '../../common/iso-time.js';
-import { decodeOne, type LogEvent, partitionFrom, type Rejection } from './events.js';
-import { fieldOf, member, numberJson, objectJson, stringOf } from './json-text.js';
-import { INGEST_LIMITS } from './limits.js';
-import { pairsWarning, recordWarning } from './otlp-warnings.js';
+import { isoTimeOf } from '../../common/iso-time.ts';
+import { decodeOne, type LogEvent, partitionFrom, type Rejection } from './events.ts';
+import { fieldOf, member, numberJson, objectJson, stringOf } from './json-text.ts';
+import { INGEST_LIMITS } from './limits.ts';
+import { pairsWarning, recordWarning } from './otlp-warnings.ts';
 
 /** What the log records of a resource, or of one of its scopes, have in common. */
 export type Origin =

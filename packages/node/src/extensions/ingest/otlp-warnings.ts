@@ -2,7 +2,7 @@
  * Finds violations of the OTLP specification in a log record. The record is still stored, as far as it is understood.
  */
 
-import { fieldOf, stringOf } from './json-text.js';
+import { fieldOf, stringOf } from './json-text.ts';
 
 const VALUE_KINDS = ['string', 'bool', 'int', 'double', 'array', 'kvlist', 'bytes'].map(
   (kind) => `${kind}Value`,

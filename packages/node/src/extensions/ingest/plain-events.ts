@@ -1,9 +1,9 @@
 /** Splits a body into events without changing their bytes: lines, JSON objects, or one JSON array. */
 
-import { ARRAY } from '../../common/json-values.js';
-import { isBlank, type Layout, layoutOf, Splitter } from '../../common/split-input.js';
-import type { EventSource, Events } from './events.js';
-import { childrenOf, rootOf } from './json-spans.js';
+import { ARRAY } from '../../common/json-values.ts';
+import { isBlank, type Layout, layoutOf, Splitter } from '../../common/split-input.ts';
+import type { EventSource, Events } from './events.ts';
+import { childrenOf, rootOf } from './json-spans.ts';
 
 const LINES_TYPE = /ndjson|json-?l/;
 

@@ -4,7 +4,7 @@
  */
 import { messageOf } from '@mendlog/core';
 import protobuf from 'protobufjs';
-import { malformedBody } from './events.js';
+import { malformedBody } from './events.ts';
 
 /**
  * The message definitions. Text is declared as bytes, so that invalid UTF-8 survives. The syntax is proto2, which keeps

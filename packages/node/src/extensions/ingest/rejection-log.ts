@@ -1,10 +1,10 @@
 /** Logs rejected events, because most senders ignore the body of a successful response. */
 
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Exchange, Intake } from '../../api/http/log-body.js';
-import type { Log } from '../../common/log.js';
-import { ThrottledLog } from '../../common/throttled-log.js';
-import type { IngestReport } from './store-events.js';
+import type { Exchange, Intake } from '../../api/http/log-body.ts';
+import type { Log } from '../../common/log.ts';
+import { ThrottledLog } from '../../common/throttled-log.ts';
+import type { IngestReport } from './store-events.ts';
 
 class RejectionLog {
   readonly #log: ThrottledLog;

@@ -1,12 +1,12 @@
 /** Ingest: the routes that take logs in a sender's own format, such as OTLP, Loki's or Elasticsearch's. */
 
-import { WRITE_ERRORS } from '../../api/calls/records/procedures.js';
-import type { Route, Subtree } from '../../api/http/routes.js';
-import { PartitionId } from '../../protocol/schemas.js';
-import { serveElasticsearch } from './elasticsearch.js';
-import { sendError } from './elasticsearch-responses.js';
-import { INGEST_PROTOCOLS, PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.js';
-import { INGEST, serveIngest } from './ingest-request.js';
+import { WRITE_ERRORS } from '../../api/calls/records/procedures.ts';
+import type { Route, Subtree } from '../../api/http/routes.ts';
+import { PartitionId } from '../../protocol/schemas.ts';
+import { serveElasticsearch } from './elasticsearch.ts';
+import { sendError } from './elasticsearch-responses.ts';
+import { INGEST_PROTOCOLS, PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.ts';
+import { INGEST, serveIngest } from './ingest-request.ts';
 
 /** OTLP reports an error as a `google.rpc.Status`, in the encoding of the request. */
 const STATUS_CONTENT = {

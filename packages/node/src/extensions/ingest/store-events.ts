@@ -7,11 +7,11 @@ import { isSerialPartition, LIMITS, MendlogError, partsOf, toMendlogError } from
 import { requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
-import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
-import type { BodyAccount } from '../../api/overload/body-budget.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { EventSource, Events, LogEvent } from './events.js';
-import { INGEST_LIMITS } from './limits.js';
+import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.ts';
+import type { BodyAccount } from '../../api/overload/body-budget.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { EventSource, Events, LogEvent } from './events.ts';
+import { INGEST_LIMITS } from './limits.ts';
 
 export const IngestReport = z.object({
   /** Records that were stored. */

@@ -5,10 +5,10 @@
 
 import { MendlogError } from '@mendlog/core';
 import { isPartitionPattern, PARTITION_OPERATIONS, patternsWithin } from '@mendlog/core/cluster';
-import { withoutPrefix } from '../../api/calls/authorization/tenant-names.js';
-import type { TokenHandlers } from '../../protocol/handler-types.js';
-import { expectPartition, type Identity } from '../../protocol/identity.js';
-import type { retention } from './procedures.js';
+import { withoutPrefix } from '../../api/calls/authorization/tenant-names.ts';
+import type { TokenHandlers } from '../../protocol/handler-types.ts';
+import { expectPartition, type Identity } from '../../protocol/identity.ts';
+import type { retention } from './procedures.ts';
 
 type RetentionHandlers = TokenHandlers<typeof retention>;
 

@@ -1,11 +1,11 @@
 /** Handlers for retention rules. */
 
 import { expectNotBallots, type RetentionRule } from '@mendlog/core/extensions';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { Deletion } from './messages.js';
-import { PREVIEWED_MAX, type retention } from './procedures.js';
-import type { PreviewParts } from './rule-preview.js';
-import { previewChange } from './rule-preview.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { Deletion } from './messages.ts';
+import { PREVIEWED_MAX, type retention } from './procedures.ts';
+import type { PreviewParts } from './rule-preview.ts';
+import { previewChange } from './rule-preview.ts';
 
 export function retentionOnNode(parts: PreviewParts): Handlers<typeof retention> {
   const change = async (rule: RetentionRule): Promise<RetentionRule> => {

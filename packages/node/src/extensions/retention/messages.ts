@@ -3,7 +3,7 @@
 import { LIMITS } from '@mendlog/core';
 import type { Slice } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { Counter, PartitionId, RulePattern } from '../../protocol/schemas.js';
+import { Counter, PartitionId, RulePattern } from '../../protocol/schemas.ts';
 
 export const SIZES_PAGE_MAX = 1000;
 /** The maximum number of partitions in one `slices` or `deletions` request. */

@@ -1,8 +1,8 @@
 /** The peer calls for retention rules. */
 
 import { z } from 'zod';
-import { mutation, query } from '../../protocol/peer-call.js';
-import type { PeersWith } from '../../replica/extension-host.js';
+import { mutation, query } from '../../protocol/peer-call.ts';
+import type { PeersWith } from '../../replica/extension-host.ts';
 import {
   type Clearance,
   ClearanceRequest,
@@ -13,7 +13,7 @@ import {
   SizesRequest,
   SlicesRequest,
   SURVEYED_MAX,
-} from './messages.js';
+} from './messages.ts';
 
 export const retentionCalls = {
   /**

@@ -3,7 +3,7 @@
 import type { ErrorCode } from '@mendlog/core';
 import { hasLimits } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { mutation, query } from '../../api/calls/json-call.js';
+import { mutation, query } from '../../api/calls/json-call.ts';
 import {
   ConsumerName,
   NoInput,
@@ -11,8 +11,8 @@ import {
   RulePattern,
   RuleShape,
   Unreachable,
-} from '../../protocol/schemas.js';
-import { Amounts } from './messages.js';
+} from '../../protocol/schemas.ts';
+import { Amounts } from './messages.ts';
 
 export const PREVIEWED_MAX = 1000;
 const CHANGE_ERRORS: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];

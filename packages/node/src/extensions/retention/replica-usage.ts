@@ -10,8 +10,8 @@ import {
   slicesOf,
   storedBytesIn,
 } from '@mendlog/core/extensions';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 import type {
   Clearance,
   ClearanceRequest,
@@ -21,7 +21,7 @@ import type {
   ReplicaSlices,
   SizesRequest,
   SlicesRequest,
-} from './messages.js';
+} from './messages.ts';
 
 type ReplicaUsageOptions = Uses<'runtime' | 'kernel' | 'store' | 'recovery'>;
 

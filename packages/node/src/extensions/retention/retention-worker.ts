@@ -13,13 +13,13 @@ import {
   type RetentionStep,
 } from '@mendlog/core/extensions';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../common/held-partitions.js';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { HeldBack, HeldByKeys } from '../../protocol/node-status.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { TrimLimit } from '../consumers/consumer-limit.js';
-import type { RuleEnforcer } from './rule-enforcer.js';
+import { heldPartitions } from '../../common/held-partitions.ts';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import type { HeldBack, HeldByKeys } from '../../protocol/node-status.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { TrimLimit } from '../consumers/consumer-limit.ts';
+import type { RuleEnforcer } from './rule-enforcer.ts';
 
 export interface RetentionWorkerOptions
   extends Uses<'runtime' | 'log' | 'observer' | 'store' | 'recovery'>,

@@ -11,13 +11,13 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { type RetentionRule, rulesText } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { Uses } from '../../replica/extension-host.js';
-import type { ConsumerLimit } from '../consumers/consumer-limit.js';
-import type { Clearance, ClearanceRequest, Expiry } from './messages.js';
-import type { RetentionPeers } from './peer-calls.js';
-import type { ReplicaUsage } from './replica-usage.js';
-import { groupByRule, type HeldBy, type PlanParts, planRule } from './rule-planner.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
+import type { Clearance, ClearanceRequest, Expiry } from './messages.ts';
+import type { RetentionPeers } from './peer-calls.ts';
+import type { ReplicaUsage } from './replica-usage.ts';
+import { groupByRule, type HeldBy, type PlanParts, planRule } from './rule-planner.ts';
 
 interface RuleEnforcerOptions
   extends PlanParts,

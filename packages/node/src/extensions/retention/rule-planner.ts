@@ -1,9 +1,9 @@
 /** Computes which records a retention rule expires in each of its partitions. Used by enforcement and by previews. */
 import { type RetentionRule, sizeCuts } from '@mendlog/core/extensions';
-import type { ConsumerLimit } from '../consumers/consumer-limit.js';
-import type { Expiry } from './messages.js';
-import type { RuleRegistry } from './rule-registry.js';
-import type { PartitionSize, UsageSurvey } from './usage-survey.js';
+import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
+import type { Expiry } from './messages.ts';
+import type { RuleRegistry } from './rule-registry.ts';
+import type { PartitionSize, UsageSurvey } from './usage-survey.ts';
 
 export interface PlanParts {
   readonly rules: RuleRegistry;

@@ -4,11 +4,11 @@ import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { changedRules, type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Uses } from '../../replica/extension-host.js';
-import { type Deletion, SURVEYED_MAX } from './messages.js';
-import type { RetentionPeers } from './peer-calls.js';
-import type { ReplicaUsage } from './replica-usage.js';
-import { groupByRule, type PlannedExpiry, type PlanParts, planRule } from './rule-planner.js';
+import type { Uses } from '../../replica/extension-host.ts';
+import { type Deletion, SURVEYED_MAX } from './messages.ts';
+import type { RetentionPeers } from './peer-calls.ts';
+import type { ReplicaUsage } from './replica-usage.ts';
+import { groupByRule, type PlannedExpiry, type PlanParts, planRule } from './rule-planner.ts';
 
 export interface PreviewParts extends PlanParts, Uses<'placement' | 'clocks' | 'catalog'> {
   readonly peers: RetentionPeers;

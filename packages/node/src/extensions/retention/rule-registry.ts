@@ -1,7 +1,7 @@
 /** Reads and changes the retention rules in the catalog. */
 import { changedRules, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
-import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { Uses } from '../../replica/extension-host.js';
+import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
 type RuleRegistryOptions = Uses<'catalog' | 'entries'>;
 

@@ -1,19 +1,19 @@
 /** Retention: trims partitions by their own age and size limits, and by rules that cover many partitions. */
 
-import { gauge, type Metric } from '../../api/metrics/metric-text.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { NodeTotals } from '../../protocol/node-status.js';
-import type { HostWith } from '../../replica/extension-host.js';
-import type { NodeSettings } from '../../settings/node-settings.js';
-import type { ConsumerLimit } from '../consumers/consumer-limit.js';
-import { retentionOnNode } from './handlers.js';
-import type { retentionCalls } from './peer-calls.js';
-import type { retention } from './procedures.js';
-import { ReplicaUsage } from './replica-usage.js';
-import { RetentionWorker } from './retention-worker.js';
-import { RuleEnforcer } from './rule-enforcer.js';
-import { RuleRegistry } from './rule-registry.js';
-import { UsageSurvey } from './usage-survey.js';
+import { gauge, type Metric } from '../../api/metrics/metric-text.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { NodeTotals } from '../../protocol/node-status.ts';
+import type { HostWith } from '../../replica/extension-host.ts';
+import type { NodeSettings } from '../../settings/node-settings.ts';
+import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
+import { retentionOnNode } from './handlers.ts';
+import type { retentionCalls } from './peer-calls.ts';
+import type { retention } from './procedures.ts';
+import { ReplicaUsage } from './replica-usage.ts';
+import { RetentionWorker } from './retention-worker.ts';
+import { RuleEnforcer } from './rule-enforcer.ts';
+import { RuleRegistry } from './rule-registry.ts';
+import { UsageSurvey } from './usage-survey.ts';
 
 export interface Retention {
   readonly rules: RuleRegistry;

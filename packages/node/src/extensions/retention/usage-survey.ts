@@ -3,16 +3,16 @@
 import { cursorPages } from '@mendlog/core';
 import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Uses } from '../../replica/extension-host.js';
+import type { Uses } from '../../replica/extension-host.ts';
 import {
   type ReplicaSize,
   SIZES_PAGE_MAX,
   type SizesRequest,
   type SlicesRequest,
   SURVEYED_MAX,
-} from './messages.js';
-import type { RetentionPeers } from './peer-calls.js';
-import type { ReplicaUsage } from './replica-usage.js';
+} from './messages.ts';
+import type { RetentionPeers } from './peer-calls.ts';
+import type { ReplicaUsage } from './replica-usage.ts';
 
 interface UsageSurveyOptions extends Uses<'placement'> {
   readonly peers: RetentionPeers;

@@ -2,10 +2,10 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { patternsWithin } from '@mendlog/core/cluster';
-import { fullName } from '../../api/calls/authorization/tenant-names.js';
-import type { TokenHandlers } from '../../protocol/handler-types.js';
-import { expectPartition, type Identity } from '../../protocol/identity.js';
-import { patternsIn, type Searched, type search } from './procedures.js';
+import { fullName } from '../../api/calls/authorization/tenant-names.ts';
+import type { TokenHandlers } from '../../protocol/handler-types.ts';
+import { expectPartition, type Identity } from '../../protocol/identity.ts';
+import { patternsIn, type Searched, type search } from './procedures.ts';
 
 type SearchHandlers = TokenHandlers<typeof search>;
 

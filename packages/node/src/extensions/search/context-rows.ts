@@ -16,8 +16,8 @@ import {
   type Version,
 } from '@mendlog/core';
 import { type CompiledPlan, type ContextPipe, compareHits, type Hit, type QueryRow } from '@mendlog/query';
-import { LineSources } from './line-sources.js';
-import type { QueryScope } from './query-scope.js';
+import { LineSources } from './line-sources.ts';
+import type { QueryScope } from './query-scope.ts';
 
 interface ContextPage {
   readonly compiled: CompiledPlan;

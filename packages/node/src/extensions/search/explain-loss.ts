@@ -2,11 +2,11 @@
 
 import { MendlogError } from '@mendlog/core';
 import { listed, type NodeLoss } from '@mendlog/core/repair';
-import { askNodes, DEADLINE } from '../../api/calls/healing/ask-nodes.js';
-import { groupLosses, lossOfGroup } from '../../repair/loss/merge-losses.js';
-import type { Uses } from '../../replica/extension-host.js';
-import { UnreadRangeError } from './coordination/unread-range.js';
-import { type NameSources, type NamesRequest, partitionsMatching } from './partition-names.js';
+import { askNodes, DEADLINE } from '../../api/calls/healing/ask-nodes.ts';
+import { groupLosses, lossOfGroup } from '../../repair/loss/merge-losses.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { UnreadRangeError } from './coordination/unread-range.ts';
+import { type NameSources, type NamesRequest, partitionsMatching } from './partition-names.ts';
 
 export type LossSources = NameSources & Uses<'losses'>;
 

@@ -7,10 +7,10 @@ import {
   planOnCoordinator,
   TopHits,
 } from '@mendlog/query';
-import { recordJson } from '../../api/calls/records/message.js';
-import { diagnoseFilter } from './diagnosis/diagnose.js';
-import type { SearchPage } from './procedures.js';
-import type { QueryScope } from './query-scope.js';
+import { recordJson } from '../../api/calls/records/message.ts';
+import { diagnoseFilter } from './diagnosis/diagnose.ts';
+import type { SearchPage } from './procedures.ts';
+import type { QueryScope } from './query-scope.ts';
 
 export async function findRecords(
   scope: QueryScope,

@@ -2,10 +2,10 @@
 
 import { onAnyNode, SEARCH_TIMEOUT_MS } from '@mendlog/query';
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { Nodes } from '../../api/calls/cluster-nodes.js';
-import type { CallsOf, LocalHandlers } from '../../protocol/handler-types.js';
-import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { patternsIn, type search } from './procedures.js';
+import type { Nodes } from '../../api/calls/cluster-nodes.ts';
+import type { CallsOf, LocalHandlers } from '../../protocol/handler-types.ts';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
+import { patternsIn, type search } from './procedures.ts';
 
 type SearchCalls = CallsOf<{ search: typeof search }>;
 

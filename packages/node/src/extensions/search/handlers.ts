@@ -2,19 +2,19 @@
 
 import { LIMITS, MendlogError, type TimeWindow } from '@mendlog/core';
 import { ALL_TIME, type Matcher } from '@mendlog/query';
-import { QuerySlots } from '../../api/overload/query-slots.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { Uses } from '../../replica/extension-host.js';
-import { PartitionReadings } from './coordination/partition-readings.js';
-import type { SearchCoordinator } from './coordination/search-coordinator.js';
-import { Findings } from './diagnosis/findings.js';
-import { explainLoss, type LossSources } from './explain-loss.js';
-import { findRecords } from './find-records.js';
-import { partitionsMatching } from './partition-names.js';
-import { patternsIn, type Searched, type search } from './procedures.js';
-import type { QueryScope } from './query-scope.js';
-import { runQuery } from './run-query.js';
+import { QuerySlots } from '../../api/overload/query-slots.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { PartitionReadings } from './coordination/partition-readings.ts';
+import type { SearchCoordinator } from './coordination/search-coordinator.ts';
+import { Findings } from './diagnosis/findings.ts';
+import { explainLoss, type LossSources } from './explain-loss.ts';
+import { findRecords } from './find-records.ts';
+import { partitionsMatching } from './partition-names.ts';
+import { patternsIn, type Searched, type search } from './procedures.ts';
+import type { QueryScope } from './query-scope.ts';
+import { runQuery } from './run-query.ts';
 
 export interface SearchSources extends LossSources, Uses<'catalog' | 'survey'> {
   readonly searches: SearchCoordinator;

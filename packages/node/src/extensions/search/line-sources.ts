@@ -2,8 +2,8 @@
 
 import { packItems } from '@mendlog/core';
 import { type CompiledPlan, type Hit, planQuery, type QueryRow, quotedName } from '@mendlog/query';
-import type { NeighbourRequest } from './coordination/neighbours.js';
-import type { QueryScope } from './query-scope.js';
+import type { NeighbourRequest } from './coordination/neighbours.ts';
+import type { QueryScope } from './query-scope.ts';
 
 /** The fields in which loggers and collectors name a host, a container or a file. */
 const USUAL_FIELDS = [

@@ -9,7 +9,7 @@ import {
   partitionSettings,
   TimeZoneName,
   VersionShape,
-} from '../../protocol/schemas.js';
+} from '../../protocol/schemas.ts';
 
 export const NamesInput = z.object({ wildcards: z.array(z.string()).max(LIMITS.searchPartitionsMax) });
 

@@ -6,12 +6,12 @@
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { responsesNeeded } from '@mendlog/core/quorum';
-import type { RequestedLevel } from '../../protocol/record-service.js';
-import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { callHedged, METADATA_LATE_MS } from '../../quorum/hedged-calls.js';
-import type { Uses } from '../../replica/extension-host.js';
-import { type LocalNameSources, localNames } from './coordination/local-names.js';
-import type { NodeNames, SearchPeers } from './peer-calls.js';
+import type { RequestedLevel } from '../../protocol/record-service.ts';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
+import { callHedged, METADATA_LATE_MS } from '../../quorum/hedged-calls.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { type LocalNameSources, localNames } from './coordination/local-names.ts';
+import type { NodeNames, SearchPeers } from './peer-calls.ts';
 
 export interface NameSources
   extends LocalNameSources,

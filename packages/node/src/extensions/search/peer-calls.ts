@@ -1,9 +1,9 @@
 /** The peer calls for search. */
 
 import type { FilterResponse } from '@mendlog/query';
-import { query } from '../../protocol/peer-call.js';
-import type { PeersWith } from '../../replica/extension-host.js';
-import { FilterPartsInput, NamesInput } from './messages.js';
+import { query } from '../../protocol/peer-call.ts';
+import type { PeersWith } from '../../replica/extension-host.ts';
+import { FilterPartsInput, NamesInput } from './messages.ts';
 
 export interface NodeNames {
   /** The matching partition names. The list is cut off at one more than the number that a search may cover. */

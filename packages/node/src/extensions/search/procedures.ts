@@ -4,8 +4,8 @@ import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { isPartitionPattern } from '@mendlog/core/cluster';
 import type { QueryRow } from '@mendlog/query';
 import { z } from 'zod';
-import { query } from '../../api/calls/json-call.js';
-import { Time } from '../../api/calls/time-input.js';
+import { query } from '../../api/calls/json-call.ts';
+import { Time } from '../../api/calls/time-input.ts';
 import {
   AnyLevel,
   Counter,
@@ -13,7 +13,7 @@ import {
   PartitionId,
   TimeZoneName,
   VersionText,
-} from '../../protocol/schemas.js';
+} from '../../protocol/schemas.ts';
 
 /** The names and patterns of a `partition` input, without duplicates. */
 export function patternsIn(partition: string | readonly string[]): string[] {

@@ -1,8 +1,8 @@
 /** Turns the rows of a `stats` query into Prometheus's text format: a gauge per function, and a label per key. */
 import { MendlogError } from '@mendlog/core';
 import { addedFields, parsePipeline, type QueryRow, type StatsFunction } from '@mendlog/query';
-import { labelsText, valueText } from '../../api/metrics/metric-text.js';
-import type { QueryResult } from './procedures.js';
+import { labelsText, valueText } from '../../api/metrics/metric-text.ts';
+import type { QueryResult } from './procedures.ts';
 
 const SERIES_MAX = 10_000;
 const TEXT_LENGTH_MAX = 8_000_000;

@@ -5,13 +5,13 @@
 
 import { MendlogError, UNITS_MS } from '@mendlog/core';
 import { z } from 'zod';
-import { Time } from '../../api/calls/time-input.js';
-import type { Exchange } from '../../api/http/log-body.js';
-import { TEXT_CONTENT } from '../../api/http/openapi.js';
-import { sendJson, sendText } from '../../api/http/rest-responses.js';
-import type { RestAdditions } from '../../api/http/routes.js';
-import { QueryInput, QueryOutput } from './procedures.js';
-import { gaugeLayoutOf, gaugeText } from './query-gauges.js';
+import { Time } from '../../api/calls/time-input.ts';
+import type { Exchange } from '../../api/http/log-body.ts';
+import { TEXT_CONTENT } from '../../api/http/openapi.ts';
+import { sendJson, sendText } from '../../api/http/rest-responses.ts';
+import type { RestAdditions } from '../../api/http/routes.ts';
+import { QueryInput, QueryOutput } from './procedures.ts';
+import { gaugeLayoutOf, gaugeText } from './query-gauges.ts';
 
 const AGE = /^([0-9]{1,9})(ms|s|m|h|d)$/;
 const TimeOrAge = z.union([z.string().regex(AGE), Time.unwrap()]).optional();

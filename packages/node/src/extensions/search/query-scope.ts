@@ -2,8 +2,8 @@
 
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
 import type { Collector, Confirmations, Matcher, PlanOptions, Reading } from '@mendlog/query';
-import type { NeighbourRequest, Neighbours } from './coordination/neighbours.js';
-import type { Findings } from './diagnosis/findings.js';
+import type { NeighbourRequest, Neighbours } from './coordination/neighbours.ts';
+import type { Findings } from './diagnosis/findings.ts';
 
 export interface QueryScope {
   readonly matcher: Matcher;

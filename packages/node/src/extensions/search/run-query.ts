@@ -15,10 +15,10 @@ import {
   TopHits,
   withTimesIn,
 } from '@mendlog/query';
-import { contextRows } from './context-rows.js';
-import { type Answered, diagnose } from './diagnosis/diagnose.js';
-import type { QueryResult, Searched } from './procedures.js';
-import type { QueryScope } from './query-scope.js';
+import { contextRows } from './context-rows.ts';
+import { type Answered, diagnose } from './diagnosis/diagnose.ts';
+import type { QueryResult, Searched } from './procedures.ts';
+import type { QueryScope } from './query-scope.ts';
 
 interface QueryInput extends PlanOptions, Pick<Searched, 'q' | 'partition'> {
   readonly cursor?: string | undefined;

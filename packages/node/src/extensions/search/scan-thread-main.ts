@@ -4,7 +4,7 @@ import { LIMITS, lruCache } from '@mendlog/core';
 import { planQuery, prepareSearch, scanColumns } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { ThreadCalls } from '@mendlog/transport/threads';
-import type { ScanJob, ScanResult } from './scan-helper.js';
+import type { ScanJob, ScanResult } from './scan-helper.ts';
 
 const matcher = loadMatcher();
 const prepared = lruCache<string, ReturnType<typeof prepareSearch>>(LIMITS.searchesMax);

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { codeOf } from '@mendlog/core';
 import { HelperThread } from '@mendlog/transport/threads';
-import type { ScanHelper, ScanJob, ScanResult } from './scan-helper.js';
+import type { ScanHelper, ScanJob, ScanResult } from './scan-helper.ts';
 
 /** The smallest job that is sent to the thread. Sending a smaller one takes as long as doing it. */
 const JOB_BYTES_MIN = 4 * 1024;
@@ -56,11 +56,6 @@ export class ScanThread implements ScanHelper {
   }
 }
 
-/**
- * The shared scan thread, or undefined on a single core. The path names `dist` so that it also works when this module
- * runs from `src`, because a thread cannot load TypeScript.
- */
+/** The shared scan thread, or undefined on a single core. */
 export const scanThread =
-  availableParallelism() > 1
-    ? new ScanThread(new URL('../../../dist/extensions/search/scan-thread-main.js', import.meta.url))
-    : undefined;
+  availableParallelism() > 1 ? new ScanThread(new URL('./scan-thread-main.ts', import.meta.url)) : undefined;

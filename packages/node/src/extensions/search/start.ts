@@ -1,16 +1,16 @@
 /** Search: queries over the logs of many partitions, which each replica filters where it stores them. */
 
 import type { Matcher } from '@mendlog/query';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { HostWith } from '../../replica/extension-host.js';
-import { localNames } from './coordination/local-names.js';
-import { ReplicaFilter } from './coordination/replica-filter.js';
-import { SearchCoordinator } from './coordination/search-coordinator.js';
-import { searchOnNode } from './handlers.js';
-import type { searchCalls } from './peer-calls.js';
-import type { search } from './procedures.js';
-import type { ScanHelper } from './scan-helper.js';
-import { scheduleWarmUp } from './warm-up.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { HostWith } from '../../replica/extension-host.ts';
+import { localNames } from './coordination/local-names.ts';
+import { ReplicaFilter } from './coordination/replica-filter.ts';
+import { SearchCoordinator } from './coordination/search-coordinator.ts';
+import { searchOnNode } from './handlers.ts';
+import type { searchCalls } from './peer-calls.ts';
+import type { search } from './procedures.ts';
+import type { ScanHelper } from './scan-helper.ts';
+import { scheduleWarmUp } from './warm-up.ts';
 
 export interface SearchPorts {
   readonly matcher: Matcher;

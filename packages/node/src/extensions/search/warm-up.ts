@@ -6,9 +6,9 @@
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { type QueryRow, quotedName } from '@mendlog/query';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../common/held-partitions.js';
-import { RequestCaller } from '../../protocol/request-caller.js';
-import { type SearchSources, searchOnNode } from './handlers.js';
+import { heldPartitions } from '../../common/held-partitions.ts';
+import { RequestCaller } from '../../protocol/request-caller.ts';
+import { type SearchSources, searchOnNode } from './handlers.ts';
 
 /** The compressed size of logs below which no warm-up runs, because even unoptimized code searches them quickly. */
 const LOG_BYTES_MIN = 1024 * 1024;

@@ -3,12 +3,12 @@
  * node started with incomplete options would leave behind an unusable data directory.
  */
 import { adviceForName, MendlogError } from '@mendlog/core';
-import type { HttpTimeouts } from '../../api/http/server.js';
-import { checkNodeId, checkPeers } from '../../common/peer-list.js';
-import { NODE_SETTINGS } from '../../settings/node-settings.js';
-import { checkTimeoutOrder } from '../../settings/server-settings.js';
-import { checkedOption, isSetting, type Setting, type SettingTable } from '../../settings/setting.js';
-import type { LoneNodeOptions, NodeOptions } from './node-options.js';
+import type { HttpTimeouts } from '../../api/http/server.ts';
+import { checkNodeId, checkPeers } from '../../common/peer-list.ts';
+import { NODE_SETTINGS } from '../../settings/node-settings.ts';
+import { checkTimeoutOrder } from '../../settings/server-settings.ts';
+import { checkedOption, isSetting, type Setting, type SettingTable } from '../../settings/setting.ts';
+import type { LoneNodeOptions, NodeOptions } from './node-options.ts';
 
 /** How an option is validated. `other` stands for an option that is not a setting, and is checked separately. */
 export type OptionRule = Setting | SettingTable | 'other' | { readonly [name: string]: 'other' };

@@ -3,10 +3,10 @@
 export { nearestName } from '@mendlog/core';
 export { makeDataDir } from '@mendlog/storage/files';
 export { isLoopback, ownerProof } from '@mendlog/transport/psk';
-export { asClientIssuers } from '../../common/client-issuers.js';
-export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.js';
-export { parseListen } from '../../common/parse-listen.js';
-export { checkNodeId, peersFromText } from '../../common/peer-list.js';
+export { asClientIssuers } from '../../common/client-issuers.ts';
+export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.ts';
+export { parseListen } from '../../common/parse-listen.ts';
+export { checkNodeId, peersFromText } from '../../common/peer-list.ts';
 export {
   mergeSettings,
   PATH_KEYS,
@@ -15,6 +15,6 @@ export {
   settingsOfFile,
   settingsOfOptions,
   withoutWrapping,
-} from './read-config.js';
-export type { Config, SettingKey } from './setting-keys.js';
-export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './settings-to-options.js';
+} from './read-config.ts';
+export type { Config, SettingKey } from './setting-keys.ts';
+export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './settings-to-options.ts';

@@ -1,12 +1,12 @@
 /** Options for `createNode`, validated by check-node-options.ts. */
 
 import type { NodeNotes, Store } from '@mendlog/core';
-import type { HttpTimeouts } from '../../api/http/server.js';
-import type { CertificateFiles } from '../../api/http/tls-certificates.js';
-import type { Log } from '../../common/log.js';
-import type { Optional } from '../../common/with-defaults.js';
-import type { NODE_SETTINGS } from '../../settings/node-settings.js';
-import type { OptionsOf } from '../../settings/setting.js';
+import type { HttpTimeouts } from '../../api/http/server.ts';
+import type { CertificateFiles } from '../../api/http/tls-certificates.ts';
+import type { Log } from '../../common/log.ts';
+import type { Optional } from '../../common/with-defaults.ts';
+import type { NODE_SETTINGS } from '../../settings/node-settings.ts';
+import type { OptionsOf } from '../../settings/setting.ts';
 
 /** The options of `createNode()` for a member of a cluster. */
 export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {

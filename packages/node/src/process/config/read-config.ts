@@ -6,11 +6,11 @@
  * Each source is validated separately, even if overridden, so that an error names the source of the mistake.
  */
 import { MendlogError, messageOf, similarName } from '@mendlog/core';
-import { isObject } from '../../common/is-object.js';
-import { duplicateKeyOf, jsonSyntaxError } from '../../common/json-problems.js';
-import { checkPeers, peersFromText } from '../../common/peer-list.js';
-import { isPlatformVariable } from './platform-variables.js';
-import { type Config, isSettingKey, SETTING_KEYS, type SettingKey, settingOf } from './setting-keys.js';
+import { isObject } from '../../common/is-object.ts';
+import { duplicateKeyOf, jsonSyntaxError } from '../../common/json-problems.ts';
+import { checkPeers, peersFromText } from '../../common/peer-list.ts';
+import { isPlatformVariable } from './platform-variables.ts';
+import { type Config, isSettingKey, SETTING_KEYS, type SettingKey, settingOf } from './setting-keys.ts';
 
 /** Validated values by key. */
 export type Source = ReadonlyMap<SettingKey, unknown>;

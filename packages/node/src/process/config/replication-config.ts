@@ -3,11 +3,11 @@
 import { checkMerkleOptions } from '@mendlog/core';
 import { responsesNeeded } from '@mendlog/core/quorum';
 import { isLoopback } from '@mendlog/transport/psk';
-import { parseListen } from '../../common/parse-listen.js';
-import type { ReplicationConfig } from '../../replica/assembly/config.js';
-import { NODE_SETTINGS, REQUEST_SETTINGS } from '../../settings/node-settings.js';
-import { valuesOf } from '../../settings/setting.js';
-import type { NodeOptions } from './node-options.js';
+import { parseListen } from '../../common/parse-listen.ts';
+import type { ReplicationConfig } from '../../replica/assembly/config.ts';
+import { NODE_SETTINGS, REQUEST_SETTINGS } from '../../settings/node-settings.ts';
+import { valuesOf } from '../../settings/setting.ts';
+import type { NodeOptions } from './node-options.ts';
 
 /**
  * Builds the replication configuration from a node's options. This node's URL is empty if neither `advertise` nor

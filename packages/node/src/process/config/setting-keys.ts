@@ -2,9 +2,9 @@
  * All settings by key. Keys are flat, with dots for the sections of mendlog.json, so that the file, the environment
  * and command-line options can be handled uniformly.
  */
-import { COMMAND_SETTINGS } from '../../settings/command-settings.js';
-import { NODE_SETTINGS } from '../../settings/node-settings.js';
-import { mapSettings, type Setting } from '../../settings/setting.js';
+import { COMMAND_SETTINGS } from '../../settings/command-settings.ts';
+import { NODE_SETTINGS } from '../../settings/node-settings.ts';
+import { mapSettings, type Setting } from '../../settings/setting.ts';
 
 /** The union of a table's keys, each with the type of its value. */
 type EntriesOf<Table, Prefix extends string = ''> = {

@@ -1,13 +1,13 @@
 /** Converts settings to the options of createNode and createGateway. */
 import { MendlogError } from '@mendlog/core';
-import type { CertificateFiles } from '../../api/http/tls-certificates.js';
-import { NODE_SETTINGS } from '../../settings/node-settings.js';
-import { SERVER_SETTINGS } from '../../settings/server-settings.js';
-import { mapSettings, type SettingTable, type ValuesOf } from '../../settings/setting.js';
-import type { GatewayOptions } from '../gateway/gateway.js';
-import type { NodeOptions } from './node-options.js';
-import { optionOf, variableOf } from './read-config.js';
-import { type Config, keyOf, type SettingKey } from './setting-keys.js';
+import type { CertificateFiles } from '../../api/http/tls-certificates.ts';
+import { NODE_SETTINGS } from '../../settings/node-settings.ts';
+import { SERVER_SETTINGS } from '../../settings/server-settings.ts';
+import { mapSettings, type SettingTable, type ValuesOf } from '../../settings/setting.ts';
+import type { GatewayOptions } from '../gateway/gateway.ts';
+import type { NodeOptions } from './node-options.ts';
+import { optionOf, variableOf } from './read-config.ts';
+import { type Config, keyOf, type SettingKey } from './setting-keys.ts';
 
 /** Returns a node's options, without the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
 export function nodeOptionsOf(config: Config): NodeOptions {

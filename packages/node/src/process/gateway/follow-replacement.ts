@@ -4,9 +4,9 @@
  */
 import { type ClusterLayout, membersOf, replacementOf } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
+import type { Log } from '../../common/log.ts';
+import type { MembershipView } from '../../peers/membership-view.ts';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
 
 /**
  * How long the nodes must report an earlier epoch or another cluster before the gateway follows them. Long enough to

@@ -10,14 +10,14 @@ import {
 } from '@mendlog/core';
 import { failureOf, type KeyOutcome, levelText, packKeyQueries } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.js';
-import type { Nodes } from '../../api/calls/cluster-nodes.js';
-import type { ReplicaCalls } from '../../api/calls/replica-calls.js';
-import { unpackKeyOutcomes } from '../../protocol/packed-outcomes.js';
-import type { RecordService, RequestedLevel } from '../../protocol/record-service.js';
-import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import { splitByNode } from '../../quorum/split-by-node.js';
-import { type ReadCalls, SharedReads } from './shared-reads.js';
+import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.ts';
+import type { Nodes } from '../../api/calls/cluster-nodes.ts';
+import type { ReplicaCalls } from '../../api/calls/replica-calls.ts';
+import { unpackKeyOutcomes } from '../../protocol/packed-outcomes.ts';
+import type { RecordService, RequestedLevel } from '../../protocol/record-service.ts';
+import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import { splitByNode } from '../../quorum/split-by-node.ts';
+import { type ReadCalls, SharedReads } from './shared-reads.ts';
 
 type IdsOutcome = ReadRecords | { readonly error: ErrorShape };
 type Keys = readonly PackedGroup[];

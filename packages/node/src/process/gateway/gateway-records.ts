@@ -2,18 +2,18 @@
 
 import { decodeItems } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Nodes } from '../../api/calls/cluster-nodes.js';
-import type { Placement } from '../../peers/placement.js';
-import { packConditionalWrites } from '../../protocol/conditional-writes.js';
-import { unpackOutcomes } from '../../protocol/packed-outcomes.js';
-import { packWrite } from '../../protocol/packed-writes.js';
-import type { RecordService } from '../../protocol/record-service.js';
-import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
-import { routeWrites } from '../../quorum/route-writes.js';
-import { forwardedWrite, sharingCalls } from '../../quorum/shared-writes.js';
-import { tailNodesOf } from '../../replica/tails/tail-nodes.js';
-import { notReplica } from '../../replica/tails/tails.js';
-import { idReads, keyReads } from './gateway-reads.js';
+import type { Nodes } from '../../api/calls/cluster-nodes.ts';
+import type { Placement } from '../../peers/placement.ts';
+import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
+import { unpackOutcomes } from '../../protocol/packed-outcomes.ts';
+import { packWrite } from '../../protocol/packed-writes.ts';
+import type { RecordService } from '../../protocol/record-service.ts';
+import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import { routeWrites } from '../../quorum/route-writes.ts';
+import { forwardedWrite, sharingCalls } from '../../quorum/shared-writes.ts';
+import { tailNodesOf } from '../../replica/tails/tail-nodes.ts';
+import { notReplica } from '../../replica/tails/tails.ts';
+import { idReads, keyReads } from './gateway-reads.ts';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);

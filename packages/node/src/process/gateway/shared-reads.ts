@@ -9,7 +9,7 @@ import { requestAbandoned } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { RequestCaller } from '../../protocol/request-caller.js';
+import { RequestCaller } from '../../protocol/request-caller.ts';
 
 export interface ReadCalls<Read, Result> {
   alone(read: Read, caller: RequestCaller): Promise<Result>;

@@ -15,7 +15,7 @@ import { partitionKey } from '@mendlog/merkle';
 import { isIntactFrame } from '@mendlog/storage/formats';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
+import type { Log } from '../../common/log.ts';
 
 interface HashKeys {
   readonly kernel: DigestKernel;

@@ -4,10 +4,10 @@
  */
 import type { PartitionHold } from '@mendlog/core/repair';
 import { z } from 'zod';
-import type { Log } from '../../common/log.js';
-import { HoldShape } from '../../protocol/hold-messages.js';
-import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.js';
-import type { OpenSideFile } from './side-files.js';
+import type { Log } from '../../common/log.ts';
+import { HoldShape } from '../../protocol/hold-messages.ts';
+import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.ts';
+import type { OpenSideFile } from './side-files.ts';
 
 const shape = z.object({ format: z.literal(1), holds: z.array(HoldShape).readonly() });
 

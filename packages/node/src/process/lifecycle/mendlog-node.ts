@@ -2,12 +2,12 @@
 import type { Duplex } from 'node:stream';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import type { ReadyOptions } from '@mendlog/transport/waiting';
-import type { HealthCheck } from '../../api/calls/cluster/procedures.js';
-import type { HandlerOptions } from '../../api/http/handler-options.js';
-import type { Readiness } from '../../api/http/livez-readyz.js';
-import type { NodeHandler } from '../../api/http/mounted-handler.js';
-import type { RequestRouter } from '../../api/http/request-router.js';
-import type { Service } from '../in-process-api.js';
+import type { HealthCheck } from '../../api/calls/cluster/procedures.ts';
+import type { HandlerOptions } from '../../api/http/handler-options.ts';
+import type { Readiness } from '../../api/http/livez-readyz.ts';
+import type { NodeHandler } from '../../api/http/mounted-handler.ts';
+import type { RequestRouter } from '../../api/http/request-router.ts';
+import type { Service } from '../in-process-api.ts';
 
 /** What a node's `ready()` and `health()` require. */
 export interface ReadinessOptions {

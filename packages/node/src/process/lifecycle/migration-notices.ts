@@ -6,12 +6,12 @@ import { STORE_FORMAT } from '@mendlog/storage/data-dir';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { bind } from '../../api/http/bind.js';
-import { serveProbe } from '../../api/http/livez-readyz.js';
-import { serveTlsToo } from '../../api/http/tls-detection.js';
-import type { Log } from '../../common/log.js';
-import { parseListen } from '../../common/parse-listen.js';
-import type { NodeOptions } from '../config/node-options.js';
+import { bind } from '../../api/http/bind.ts';
+import { serveProbe } from '../../api/http/livez-readyz.ts';
+import { serveTlsToo } from '../../api/http/tls-detection.ts';
+import type { Log } from '../../common/log.ts';
+import { parseListen } from '../../common/parse-listen.ts';
+import type { NodeOptions } from '../config/node-options.ts';
 
 const PROGRESS_MS = 5000;
 const TIMEOUT_MS = 10_000;

@@ -3,9 +3,9 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { describeMissingQuorum } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type ReadyOptions, untilServed } from '@mendlog/transport/waiting';
-import type { HealthCheck } from '../../api/calls/cluster/procedures.js';
-import { passesProbe } from '../../api/http/livez-readyz.js';
-import type { HostedNode, ReadinessOptions } from './mendlog-node.js';
+import type { HealthCheck } from '../../api/calls/cluster/procedures.ts';
+import { passesProbe } from '../../api/http/livez-readyz.ts';
+import type { HostedNode, ReadinessOptions } from './mendlog-node.ts';
 
 export async function nodeHealth(node: HostedNode, options?: ReadinessOptions): Promise<HealthCheck> {
   try {

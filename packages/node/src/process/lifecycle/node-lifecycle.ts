@@ -5,28 +5,28 @@ import { type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
 import type { Matcher } from '@mendlog/query';
 import { isLoopback } from '@mendlog/transport/psk';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { ClusterAccess, ownAccessMode } from '../../api/access/access-mode.js';
-import { Authenticator } from '../../api/access/authentication.js';
-import { TokenRefusals } from '../../api/access/token-refusals.js';
-import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.js';
-import { expectServed } from '../../api/calls/member-calls.js';
-import { RelayedTails } from '../../api/calls/relay/relayed-tails.js';
-import { drainServer } from '../../api/http/graceful-shutdown.js';
-import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.js';
-import { OriginGuard } from '../../api/http/origin-guard.js';
-import type { ApiServer, ApiServerOptions } from '../../api/http/server.js';
-import { TrustedProxies } from '../../api/http/trusted-proxies.js';
-import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.js';
-import { machineLoad } from '../../api/metrics/machine-load.js';
-import { limitGauges, processMetrics } from '../../api/metrics/process-metrics.js';
-import { stateGauges } from '../../api/metrics/state-gauges.js';
-import { AdmissionControl } from '../../api/overload/admission-control.js';
-import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tokens-to-replace.js';
-import { parseListen } from '../../common/parse-listen.js';
-import type { ScanHelper } from '../../extensions/search/scan-helper.js';
-import { AwaitedPeers } from '../../peers/awaited-peers.js';
-import { unappliedZone } from '../../peers/unapplied-zone.js';
-import { lossTotals } from '../../repair/loss/loss-totals.js';
+import { ClusterAccess, ownAccessMode } from '../../api/access/access-mode.ts';
+import { Authenticator } from '../../api/access/authentication.ts';
+import { TokenRefusals } from '../../api/access/token-refusals.ts';
+import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.ts';
+import { expectServed } from '../../api/calls/member-calls.ts';
+import { RelayedTails } from '../../api/calls/relay/relayed-tails.ts';
+import { drainServer } from '../../api/http/graceful-shutdown.ts';
+import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.ts';
+import { OriginGuard } from '../../api/http/origin-guard.ts';
+import type { ApiServer, ApiServerOptions } from '../../api/http/server.ts';
+import { TrustedProxies } from '../../api/http/trusted-proxies.ts';
+import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.ts';
+import { machineLoad } from '../../api/metrics/machine-load.ts';
+import { limitGauges, processMetrics } from '../../api/metrics/process-metrics.ts';
+import { stateGauges } from '../../api/metrics/state-gauges.ts';
+import { AdmissionControl } from '../../api/overload/admission-control.ts';
+import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tokens-to-replace.ts';
+import { parseListen } from '../../common/parse-listen.ts';
+import type { ScanHelper } from '../../extensions/search/scan-helper.ts';
+import { AwaitedPeers } from '../../peers/awaited-peers.ts';
+import { unappliedZone } from '../../peers/unapplied-zone.ts';
+import { lossTotals } from '../../repair/loss/loss-totals.ts';
 import {
   drainWrites,
   extensionHostOf,
@@ -34,17 +34,17 @@ import {
   type Replica,
   stopReplica,
   syncMetadata,
-} from '../../replica/replica-lifecycle.js';
-import type { NodeCalls } from '../all-calls.js';
-import type { NodeHandlers } from '../all-handlers.js';
-import { authorizedHandlers, nodeHandlers } from '../all-handlers.js';
-import type { NodeOptions } from '../config/node-options.js';
-import * as extensions from '../extensions.js';
-import { type Service, serviceOf } from '../in-process-api.js';
-import type { NodeHealingHistory } from './node-history.js';
-import type { NodeStore } from './node-store.js';
-import type { ReplicaPorts } from './open-replica.js';
-import { openReplica } from './open-replica.js';
+} from '../../replica/replica-lifecycle.ts';
+import type { NodeCalls } from '../all-calls.ts';
+import type { NodeHandlers } from '../all-handlers.ts';
+import { authorizedHandlers, nodeHandlers } from '../all-handlers.ts';
+import type { NodeOptions } from '../config/node-options.ts';
+import * as extensions from '../extensions.ts';
+import { type Service, serviceOf } from '../in-process-api.ts';
+import type { NodeHealingHistory } from './node-history.ts';
+import type { NodeStore } from './node-store.ts';
+import type { ReplicaPorts } from './open-replica.ts';
+import { openReplica } from './open-replica.ts';
 
 export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
 

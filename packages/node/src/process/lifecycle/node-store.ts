@@ -18,16 +18,16 @@ import { isUnused, openStore, setAsideUnused } from '@mendlog/storage';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { credentialsOf } from '../../api/access/peer-credentials.js';
-import { connectionKey, longEnough } from '../../common/cluster-secret.js';
-import type { Log } from '../../common/log.js';
-import type { StoragePorts } from '../../ports/ports.js';
-import type { NodeOptions } from '../config/node-options.js';
-import { type ChosenSecrets, chooseSecrets, correctGuess } from '../startup/choose-secret.js';
-import { expectSameCluster } from '../startup/cluster-probe.js';
-import { StartupWait } from '../startup/startup-wait.js';
-import { checkStoreTags } from './custom-engine-check.js';
-import { migrationNotices } from './migration-notices.js';
+import { credentialsOf } from '../../api/access/peer-credentials.ts';
+import { connectionKey, longEnough } from '../../common/cluster-secret.ts';
+import type { Log } from '../../common/log.ts';
+import type { StoragePorts } from '../../ports/ports.ts';
+import type { NodeOptions } from '../config/node-options.ts';
+import { type ChosenSecrets, chooseSecrets, correctGuess } from '../startup/choose-secret.ts';
+import { expectSameCluster } from '../startup/cluster-probe.ts';
+import { StartupWait } from '../startup/startup-wait.ts';
+import { checkStoreTags } from './custom-engine-check.ts';
+import { migrationNotices } from './migration-notices.ts';
 
 interface StoreDisk {
   readonly isIndexCorrupt: boolean;

@@ -6,15 +6,15 @@ import { loadMatcher } from '@mendlog/query/matcher';
 import { fileThreads, threadPool } from '@mendlog/storage';
 import { isStrictByEnvironment } from '@mendlog/transport/tasks';
 import { systemNetwork } from '@mendlog/transport/websocket';
-import type { ApiServer } from '../../api/http/server.js';
-import { scanThread } from '../../extensions/search/scan-thread.js';
-import { createApiServer } from '../all-calls.js';
-import type { NodeOptions } from '../config/node-options.js';
-import { NodeHealingHistory } from './node-history.js';
-import { type RunningNode, startNode } from './node-lifecycle.js';
-import { openNodeStore } from './node-store.js';
-import { sideFilesIn } from './side-files.js';
-import { startProofTask } from './verified-times-task.js';
+import type { ApiServer } from '../../api/http/server.ts';
+import { scanThread } from '../../extensions/search/scan-thread.ts';
+import { createApiServer } from '../all-calls.ts';
+import type { NodeOptions } from '../config/node-options.ts';
+import { NodeHealingHistory } from './node-history.ts';
+import { type RunningNode, startNode } from './node-lifecycle.ts';
+import { openNodeStore } from './node-store.ts';
+import { sideFilesIn } from './side-files.ts';
+import { startProofTask } from './verified-times-task.ts';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {

@@ -4,9 +4,9 @@
  */
 import { DOWNTIME_REASONS } from '@mendlog/core/repair';
 import { z } from 'zod';
-import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
-import type { Replica } from '../../replica/replica-lifecycle.js';
-import type { OpenSideFile, SideFilePort } from './side-files.js';
+import type { HealingRecorder } from '../../repair/history/healing-recorder.ts';
+import type { Replica } from '../../replica/replica-lifecycle.ts';
+import type { OpenSideFile, SideFilePort } from './side-files.ts';
 
 const SAVE_MS = 5000;
 

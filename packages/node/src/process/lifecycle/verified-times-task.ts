@@ -6,11 +6,11 @@
 import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { ScrubPosition } from '../../repair/scrub-pacer.js';
-import type { SavedProofs } from '../../repair/verification/verified-times.js';
-import type { Replica } from '../../replica/replica-lifecycle.js';
-import type { OpenSideFile } from './side-files.js';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import type { ScrubPosition } from '../../repair/scrub-pacer.ts';
+import type { SavedProofs } from '../../repair/verification/verified-times.ts';
+import type { Replica } from '../../replica/replica-lifecycle.ts';
+import type { OpenSideFile } from './side-files.ts';
 
 const POLL_MS = 2000;
 const SAVE_MS_MIN = 10_000;

@@ -6,8 +6,8 @@ import { type DecodedSecret, type DigestKernel, MendlogError } from '@mendlog/co
 import { type OpenedSecret, openSecret } from '@mendlog/storage/data-dir';
 import { sealSecret, unsealSecret } from '@mendlog/storage/formats';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { clusterSecret, connectionKey, isLongEnough, longEnough } from '../../common/cluster-secret.js';
-import { probeNode } from './probe-node.js';
+import { clusterSecret, connectionKey, isLongEnough, longEnough } from '../../common/cluster-secret.ts';
+import { probeNode } from './probe-node.ts';
 
 interface Readings {
   readonly kernel: DigestKernel;

@@ -2,8 +2,8 @@ import { majorityOf } from '@mendlog/core/quorum';
 import { clusterRelation } from '@mendlog/core/repair';
 import { readMeta, type StoreMeta } from '@mendlog/storage/data-dir';
 import type { ConnectionKey } from '@mendlog/transport/connection';
-import { clusterMismatch, storeHash } from '../../repair/recovery/cluster-guard.js';
-import { probeNode } from './probe-node.js';
+import { clusterMismatch, storeHash } from '../../repair/recovery/cluster-guard.ts';
+import { probeNode } from './probe-node.ts';
 
 /** How long to wait for each peer at startup. A slower peer is checked later, on its first heartbeat. */
 const PROBE_MS = 2000;

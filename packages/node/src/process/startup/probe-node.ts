@@ -1,8 +1,8 @@
 /** Sends one heartbeat to a node on a connection of its own, before this process has joined its cluster. */
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { NodeCalls } from '../all-calls.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
+import type { NodeCalls } from '../all-calls.ts';
 
 /** The result of a probe. `accepted` without a heartbeat means that the URL leads to a gateway. */
 export interface Probed {

@@ -2,14 +2,14 @@
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
 import { type MendlogError, toMendlogError } from '@mendlog/core';
-import type { Login } from '../../api/access/login.js';
-import type { CallerSocket } from '../../api/http/local-connections.js';
-import { refuseSocket } from '../../api/http/malformed-request.js';
-import { bodyConsumed } from '../../api/http/request-body.js';
-import type { RequestRouter } from '../../api/http/request-router.js';
-import { refuse } from '../../api/http/rest-responses.js';
-import { trpcErrorSender } from '../../api/http/trpc-refusal.js';
-import { requestHead } from '../../api/http/upgrade-offers.js';
+import type { Login } from '../../api/access/login.ts';
+import type { CallerSocket } from '../../api/http/local-connections.ts';
+import { refuseSocket } from '../../api/http/malformed-request.ts';
+import { bodyConsumed } from '../../api/http/request-body.ts';
+import type { RequestRouter } from '../../api/http/request-router.ts';
+import { refuse } from '../../api/http/rest-responses.ts';
+import { trpcErrorSender } from '../../api/http/trpc-refusal.ts';
+import { requestHead } from '../../api/http/upgrade-offers.ts';
 
 export interface ForwardTarget {
   /** Opens a stream to the node, or returns undefined if the node has stopped. */

@@ -1,6 +1,6 @@
 /** The log of a node in a worker thread, which sends its lines to the application's logger. */
 import { MendlogError } from '@mendlog/core';
-import { type CountingLog, kindOfLine, type LineCounts, type Log } from '../../common/log.js';
+import { type CountingLog, kindOfLine, type LineCounts, type Log } from '../../common/log.ts';
 
 /**
  * The most log lines that may wait for the application's thread. While it is blocked, further lines are counted and

@@ -5,13 +5,13 @@ import type { BackupProgress } from '@mendlog/storage/backup';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import { flushSpans } from '@mendlog/transport/tracing';
-import type { CallerSocket } from '../../api/http/local-connections.js';
-import { silentLog } from '../../common/log.js';
-import type { NodeOptions } from '../config/node-options.js';
-import { startSystemNode } from '../lifecycle/system-node.js';
-import { forwardedLog, type LogLine } from './forwarded-log.js';
-import { halt } from './halt-at-exit.js';
-import { PortStream } from './port-stream.js';
+import type { CallerSocket } from '../../api/http/local-connections.ts';
+import { silentLog } from '../../common/log.ts';
+import type { NodeOptions } from '../config/node-options.ts';
+import { startSystemNode } from '../lifecycle/system-node.ts';
+import { forwardedLog, type LogLine } from './forwarded-log.ts';
+import { halt } from './halt-at-exit.ts';
+import { PortStream } from './port-stream.ts';
 
 /** How long closing waits for the export of this thread's spans. */
 const FLUSH_MS_MAX = 2000;

@@ -4,15 +4,15 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { BackupOptions } from '@mendlog/storage/backup';
 import { ThreadCalls } from '@mendlog/transport/threads';
-import { type CallerSocket, LOCAL_SOCKET } from '../../api/http/local-connections.js';
-import { logOf } from '../../common/log.js';
-import type { NodeOptions } from '../config/node-options.js';
-import type { Service } from '../in-process-api.js';
-import type { HostedNode } from '../lifecycle/mendlog-node.js';
-import { forwardHttp } from './forward-http.js';
-import { haltAtExit } from './halt-at-exit.js';
-import { PortStream } from './port-stream.js';
-import type { HostMethods, WorkerMethods } from './worker-main.js';
+import { type CallerSocket, LOCAL_SOCKET } from '../../api/http/local-connections.ts';
+import { logOf } from '../../common/log.ts';
+import type { NodeOptions } from '../config/node-options.ts';
+import type { Service } from '../in-process-api.ts';
+import type { HostedNode } from '../lifecycle/mendlog-node.ts';
+import { forwardHttp } from './forward-http.ts';
+import { haltAtExit } from './halt-at-exit.ts';
+import { PortStream } from './port-stream.ts';
+import type { HostMethods, WorkerMethods } from './worker-main.ts';
 
 type Calls = ThreadCalls<WorkerMethods>;
 
@@ -26,7 +26,7 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
     (progress: Parameters<HostMethods['backupProgress']>[0]['progress']) => void
   >();
   // A file as the entry point would fail with an inherited --input-type.
-  const main = `import ${JSON.stringify(new URL('./worker-main.js', import.meta.url))}`;
+  const main = `import ${JSON.stringify(new URL('./worker-main.ts', import.meta.url))}`;
   const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(main)}`), {
     name: options.id,
   });

@@ -3,9 +3,9 @@
 import { LIMITS } from '@mendlog/core';
 import type { CatalogBallots, CatalogEntry, EpochBallots } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import type { CatalogResponse } from '../catalog-messages.js';
-import type { PartitionDetails } from '../partition-details.js';
-import { mutation, query } from '../peer-call.js';
+import type { CatalogResponse } from '../catalog-messages.ts';
+import type { PartitionDetails } from '../partition-details.ts';
+import { mutation, query } from '../peer-call.ts';
 import {
   Counter,
   NodeId,
@@ -15,8 +15,8 @@ import {
   RuleShape,
   SettingsPatchShape,
   VersionShape,
-} from '../schemas.js';
-import { FORWARDED, PageOfNames, PartitionOnly } from './shapes.js';
+} from '../schemas.ts';
+import { FORWARDED, PageOfNames, PartitionOnly } from './shapes.ts';
 
 const PartitionOptionsShape = z.object({
   replicationFactor: ReplicationFactor.optional(),

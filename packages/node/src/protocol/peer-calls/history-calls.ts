@@ -1,10 +1,10 @@
 /** The peer calls for the healing history. */
 import { HISTORY_ENTRIES_MAX } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { EntryShape, type HeldHistory, type LinkReport } from '../history-messages.js';
-import { LossId } from '../loss-messages.js';
-import { mutation, query } from '../peer-call.js';
-import { NoInput } from '../schemas.js';
+import { EntryShape, type HeldHistory, type LinkReport } from '../history-messages.ts';
+import { LossId } from '../loss-messages.ts';
+import { mutation, query } from '../peer-call.ts';
+import { NoInput } from '../schemas.ts';
 
 export const historyCalls = {
   healingEntries: query(NoInput, { inAnyEpoch: true }).returns<HeldHistory>(),

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { ClusterPause } from '../heartbeat-messages.js';
-import { HoldShape } from '../hold-messages.js';
-import { mutation } from '../peer-call.js';
-import { Counter } from '../schemas.js';
+import type { ClusterPause } from '../heartbeat-messages.ts';
+import { HoldShape } from '../hold-messages.ts';
+import { mutation } from '../peer-call.ts';
+import { Counter } from '../schemas.ts';
 
 export const jobCalls = {
   /**

@@ -12,10 +12,10 @@ import {
   type PlannedCopy,
   RosterShape,
   Zone,
-} from '../membership-messages.js';
-import { mutation, query } from '../peer-call.js';
-import { Counter, NodeId, VersionShape } from '../schemas.js';
-import { PartitionAndCounter, PartitionOnly } from './shapes.js';
+} from '../membership-messages.ts';
+import { mutation, query } from '../peer-call.ts';
+import { Counter, NodeId, VersionShape } from '../schemas.ts';
+import { PartitionAndCounter, PartitionOnly } from './shapes.ts';
 
 export const membershipCalls = {
   /** Announces a node that was started with `join`, and waits to be added to the cluster. */

@@ -7,11 +7,11 @@ import { type ErrorShape, LIMITS, type Listing, RUN_BITS, type TimeRanges } from
 import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
 import type { Outline } from '@mendlog/query';
 import { z } from 'zod';
-import type { ListedKeys, PackedKeyResponses } from '../key-lookup.js';
-import type { PackedPages } from '../packed-pages.js';
-import { query } from '../peer-call.js';
-import { Bytes, Counter, PartitionId, RangeShape } from '../schemas.js';
-import { type Packed, PageBytes, PartitionOnly, ReplicaCount, ReplicaCounts, Versions } from './shapes.js';
+import type { ListedKeys, PackedKeyResponses } from '../key-lookup.ts';
+import type { PackedPages } from '../packed-pages.ts';
+import { query } from '../peer-call.ts';
+import { Bytes, Counter, PartitionId, RangeShape } from '../schemas.ts';
+import { type Packed, PageBytes, PartitionOnly, ReplicaCount, ReplicaCounts, Versions } from './shapes.ts';
 
 const Ranges = z.object({
   partition: PartitionId,

@@ -10,12 +10,12 @@ import {
   VERIFIED_MAX,
 } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { FINGERPRINT_BYTES, type FingerprintResponse } from '../fingerprint-check.js';
-import type { MerkleComparison, TreeView } from '../merkle-messages.js';
-import type { PackedRange, PackedSnapshots } from '../packed-snapshots.js';
-import { mutation, query } from '../peer-call.js';
-import { type PartitionProof, type ProofReport, type ScanProgress, ScanRequest } from '../proof-messages.js';
-import { Bytes, Counter, NodeId, PartitionId } from '../schemas.js';
+import { FINGERPRINT_BYTES, type FingerprintResponse } from '../fingerprint-check.ts';
+import type { MerkleComparison, TreeView } from '../merkle-messages.ts';
+import type { PackedRange, PackedSnapshots } from '../packed-snapshots.ts';
+import { mutation, query } from '../peer-call.ts';
+import { type PartitionProof, type ProofReport, type ScanProgress, ScanRequest } from '../proof-messages.ts';
+import { Bytes, Counter, NodeId, PartitionId } from '../schemas.ts';
 import {
   type Packed,
   PageBytes,
@@ -25,7 +25,7 @@ import {
   Partitions,
   RecordsToStore,
   Versions,
-} from './shapes.js';
+} from './shapes.ts';
 
 const ReplicaSummaryShape = z.object({
   root: Bytes,

@@ -2,7 +2,7 @@
 
 import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';
-import { Bytes, Counter, PartitionId, VersionShape } from '../schemas.js';
+import { Bytes, Counter, PartitionId, VersionShape } from '../schemas.ts';
 
 export const PartitionOnly = z.object({ partition: PartitionId });
 

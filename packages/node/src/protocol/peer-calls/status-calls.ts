@@ -1,10 +1,10 @@
 import { ClusterIdentityShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import type { Heartbeat } from '../heartbeat-messages.js';
-import { EpochRequest } from '../membership-messages.js';
-import type { HeldChanges, NodeActivity, NodeTotals } from '../node-status.js';
-import { query } from '../peer-call.js';
-import { Counter, NodeId, NoInput, ReplicationFactor } from '../schemas.js';
+import type { Heartbeat } from '../heartbeat-messages.ts';
+import { EpochRequest } from '../membership-messages.ts';
+import type { HeldChanges, NodeActivity, NodeTotals } from '../node-status.ts';
+import { query } from '../peer-call.ts';
+import { Counter, NodeId, NoInput, ReplicationFactor } from '../schemas.ts';
 
 const Position = z.object({
   storeId: z.string().max(100),

@@ -4,7 +4,7 @@ import { LIMITS } from '@mendlog/core';
 import type { TokenEntry, TokenStatus } from '@mendlog/core/cluster';
 import { TokenEntryShape, TokenId } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import { mutation, query } from '../peer-call.js';
+import { mutation, query } from '../peer-call.ts';
 
 export const tokenCalls = {
   /**

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { Acknowledgement } from '../heartbeat-messages.js';
-import type { PackedOutcomes } from '../packed-outcomes.js';
-import { mutation, query } from '../peer-call.js';
-import { BatchWriteInput, Bytes } from '../schemas.js';
+import type { Acknowledgement } from '../heartbeat-messages.ts';
+import type { PackedOutcomes } from '../packed-outcomes.ts';
+import { mutation, query } from '../peer-call.ts';
+import { BatchWriteInput, Bytes } from '../schemas.ts';
 import {
   FORWARDED,
   PartitionAndCounter,
@@ -10,7 +10,7 @@ import {
   Partitions,
   RecordsToStore,
   ReplicaCounts,
-} from './shapes.js';
+} from './shapes.ts';
 
 export const writeCalls = {
   /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */

@@ -7,17 +7,17 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { Job, JobPace, JobReason, JobStatus, PartitionHold } from '@mendlog/core/repair';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import { stoppedByOperator } from '../copying/interruption.js';
-import { Comparisons, type ComparisonsOptions } from './comparisons.js';
-import { JobControl } from './job-control.js';
-import type { JobOptions } from './job-options.js';
-import { JobQueue, type JobQueueOptions } from './job-queue.js';
-import { JobRunner } from './job-runner.js';
-import { JobSchedule, type JobScheduleOptions } from './job-schedule.js';
-import { PartitionHolds, type PartitionHoldsOptions } from './partition-holds.js';
-import { PeerVisits } from './peer-visits.js';
-import { RunningJobs } from './running-jobs.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import { stoppedByOperator } from '../copying/interruption.ts';
+import { Comparisons, type ComparisonsOptions } from './comparisons.ts';
+import { JobControl } from './job-control.ts';
+import type { JobOptions } from './job-options.ts';
+import { JobQueue, type JobQueueOptions } from './job-queue.ts';
+import { JobRunner } from './job-runner.ts';
+import { JobSchedule, type JobScheduleOptions } from './job-schedule.ts';
+import { PartitionHolds, type PartitionHoldsOptions } from './partition-holds.ts';
+import { PeerVisits } from './peer-visits.ts';
+import { RunningJobs } from './running-jobs.ts';
 
 export interface AntiEntropyOptions
   extends Omit<ComparisonsOptions, 'leads' | 'peers'>,

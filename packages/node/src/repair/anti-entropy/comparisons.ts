@@ -12,19 +12,19 @@ import {
   type SessionOutcome,
   summariesAreEqual,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Peers } from '../../peers/peers.js';
-import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { abortablePeer } from '../copying/abortable-peer.js';
-import type { RecordCopier } from '../copying/record-copier.js';
-import type { CorruptionRepair } from './corruption-repair.js';
-import { copyByListing } from './listing-copy.js';
-import type { PurgeAdoption } from './purge-adoption.js';
-import { streamRanges } from './range-streaming.js';
-import { runExchange } from './run-exchange.js';
-import { runSession } from './run-session.js';
-import type { RepairPeers } from './session-peers.js';
-import { summariesOf } from './watermark-sync.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Peers } from '../../peers/peers.ts';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
+import { abortablePeer } from '../copying/abortable-peer.ts';
+import type { RecordCopier } from '../copying/record-copier.ts';
+import type { CorruptionRepair } from './corruption-repair.ts';
+import { copyByListing } from './listing-copy.ts';
+import type { PurgeAdoption } from './purge-adoption.ts';
+import { streamRanges } from './range-streaming.ts';
+import { runExchange } from './run-exchange.ts';
+import { runSession } from './run-session.ts';
+import type { RepairPeers } from './session-peers.ts';
+import { summariesOf } from './watermark-sync.ts';
 
 export interface ComparisonsOptions
   extends CommonParts<'runtime' | 'log' | 'kernel' | 'metrics' | 'store' | 'placement'> {

@@ -28,10 +28,10 @@ import {
 import { framesOf } from '@mendlog/core/quorum';
 import { counterSpan, type HealingRate } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { PeerConnection } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
-import { framePages } from './frame-pages.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { PeerConnection } from '../../peers/peers.ts';
+import type { Placement } from '../../peers/placement.ts';
+import { framePages } from './frame-pages.ts';
 
 interface CorruptionRepairOptions extends CommonParts<'runtime' | 'log' | 'store' | 'peers'> {
   readonly integrity: StoreIntegrity;

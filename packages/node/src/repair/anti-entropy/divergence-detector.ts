@@ -12,17 +12,17 @@ import { type FingerprintSource, toMendlogError } from '@mendlog/core';
 import { MatchTimes, type ReplicaVerdict, UnverifiedPartitions } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { CommonParts } from '../../peers/common-parts.js';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
 import {
   fingerprintRequest,
   type Sample,
   verdictsOf,
   watermarksOf,
-} from '../../protocol/fingerprint-check.js';
-import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { ProofReport } from '../../protocol/proof-messages.js';
-import type { ChangedPartitions } from './changed-partitions.js';
+} from '../../protocol/fingerprint-check.ts';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
+import type { ProofReport } from '../../protocol/proof-messages.ts';
+import type { ChangedPartitions } from './changed-partitions.ts';
 
 export interface DivergenceDetectorOptions
   extends CommonParts<'runtime' | 'log' | 'store' | 'peers' | 'placement'> {

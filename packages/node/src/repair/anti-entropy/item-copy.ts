@@ -18,9 +18,9 @@ import {
   serveItems,
   unreadItems,
 } from '@mendlog/core/repair';
-import { packedBytes } from '../copying/healing-link.js';
-import { recordsIn } from '../copying/healing-pacer.js';
-import type { RepairPeers } from './session-peers.js';
+import { packedBytes } from '../copying/healing-link.ts';
+import { recordsIn } from '../copying/healing-pacer.ts';
+import type { RepairPeers } from './session-peers.ts';
 
 /** How many records could not be transferred. */
 interface Shortfall {

@@ -16,13 +16,13 @@ import {
   jobLeft,
   jobStarted,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { isInterruption } from '../copying/interruption.js';
-import { BatchComparison } from './batch-comparison.js';
-import type { Comparisons, Supervision } from './comparisons.js';
-import type { JobQueue } from './job-queue.js';
-import type { PeerVisits } from './peer-visits.js';
-import type { RunningJobs } from './running-jobs.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { isInterruption } from '../copying/interruption.ts';
+import { BatchComparison } from './batch-comparison.ts';
+import type { Comparisons, Supervision } from './comparisons.ts';
+import type { JobQueue } from './job-queue.ts';
+import type { PeerVisits } from './peer-visits.ts';
+import type { RunningJobs } from './running-jobs.ts';
 
 export interface JobAttemptsOptions extends CommonParts<'runtime' | 'log' | 'metrics' | 'peers'> {
   readonly queue: JobQueue;

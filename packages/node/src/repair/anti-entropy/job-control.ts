@@ -12,11 +12,11 @@ import {
   PAUSED_PARTITIONS_MAX,
   type PartitionHold,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { PausedJobs } from '../../protocol/node-status.js';
-import type { JobQueue } from './job-queue.js';
-import type { PartitionHolds } from './partition-holds.js';
-import type { RunningJobs } from './running-jobs.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { PausedJobs } from '../../protocol/node-status.ts';
+import type { JobQueue } from './job-queue.ts';
+import type { PartitionHolds } from './partition-holds.ts';
+import type { RunningJobs } from './running-jobs.ts';
 
 interface JobControlOptions extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'> {
   readonly queue: JobQueue;

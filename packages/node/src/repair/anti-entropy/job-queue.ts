@@ -17,10 +17,10 @@ import {
   newJob,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { type JobBatch, JobBatcher } from './job-batcher.js';
-import type { JobOptions } from './job-options.js';
-import type { PeerVisits } from './peer-visits.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { type JobBatch, JobBatcher } from './job-batcher.ts';
+import type { JobOptions } from './job-options.ts';
+import type { PeerVisits } from './peer-visits.ts';
 
 export interface JobQueueOptions extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'> {
   readonly visits: Pick<PeerVisits, 'isOccupied'>;

@@ -10,8 +10,8 @@
 import { isJobDue, type Job } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { JobAttempts, type JobAttemptsOptions } from './job-attempts.js';
-import type { JobQueue } from './job-queue.js';
+import { JobAttempts, type JobAttemptsOptions } from './job-attempts.ts';
+import type { JobQueue } from './job-queue.ts';
 
 type JobRunnerOptions = Omit<JobAttemptsOptions, 'isClosed'>;
 

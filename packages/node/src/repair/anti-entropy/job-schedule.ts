@@ -5,10 +5,10 @@
 
 import { toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Comparisons } from './comparisons.js';
-import type { JobQueue } from './job-queue.js';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Comparisons } from './comparisons.ts';
+import type { JobQueue } from './job-queue.ts';
 
 export interface JobScheduleOptions extends CommonParts<'runtime' | 'log' | 'metrics' | 'peers'> {
   /** The interval between scheduled comparisons of all partitions; 0 disables them. */

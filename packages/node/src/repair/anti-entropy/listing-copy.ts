@@ -18,11 +18,11 @@ import {
 } from '@mendlog/core';
 import { mergeListings } from '@mendlog/core/quorum';
 import { counterSpan, missingVersions, type ProgressReport } from '@mendlog/core/repair';
-import type { PeerConnection } from '../../peers/peers.js';
-import type { HealingLink } from '../copying/healing-link.js';
-import { adoptTrim } from './adopt-trim.js';
-import type { CorruptionRepair } from './corruption-repair.js';
-import { framePage } from './frame-pages.js';
+import type { PeerConnection } from '../../peers/peers.ts';
+import type { HealingLink } from '../copying/healing-link.ts';
+import { adoptTrim } from './adopt-trim.ts';
+import type { CorruptionRepair } from './corruption-repair.ts';
+import { framePage } from './frame-pages.ts';
 
 export interface CopySource {
   readonly store: Store;

@@ -14,8 +14,8 @@ import {
   type PartitionLife,
   wasDropped,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { JobQueue } from './job-queue.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { JobQueue } from './job-queue.ts';
 
 /** Keeps holds across a restart. It reports its own failures. */
 export interface HoldsFile {

@@ -13,13 +13,13 @@
  */
 
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Version } from '@mendlog/core';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Placement } from '../../peers/placement.js';
-import { abortablePeer } from '../copying/abortable-peer.js';
-import { stoppedByOperator } from '../copying/interruption.js';
-import type { RecordCopier } from '../copying/record-copier.js';
-import type { CorruptionRepair } from './corruption-repair.js';
-import { type CopySource, copyByListing } from './listing-copy.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Placement } from '../../peers/placement.ts';
+import { abortablePeer } from '../copying/abortable-peer.ts';
+import { stoppedByOperator } from '../copying/interruption.ts';
+import type { RecordCopier } from '../copying/record-copier.ts';
+import type { CorruptionRepair } from './corruption-repair.ts';
+import { type CopySource, copyByListing } from './listing-copy.ts';
 
 export interface PurgeAdoptionOptions extends CommonParts<'store' | 'peers'> {
   readonly copier: RecordCopier;

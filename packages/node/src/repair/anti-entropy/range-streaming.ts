@@ -6,11 +6,11 @@
 
 import { decodePacked, encodePacked, type IndexRange, MendlogError, type Store } from '@mendlog/core';
 import { firstGap, missingByRows, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
-import type { PackedRange } from '../../protocol/packed-snapshots.js';
-import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { packedBytes } from '../copying/healing-link.js';
-import { adoptTrim } from './adopt-trim.js';
-import type { RepairPeers } from './session-peers.js';
+import type { PackedRange } from '../../protocol/packed-snapshots.ts';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
+import { packedBytes } from '../copying/healing-link.ts';
+import { adoptTrim } from './adopt-trim.ts';
+import type { RepairPeers } from './session-peers.ts';
 
 interface RangeRequest extends IndexRange {
   readonly partition: string;

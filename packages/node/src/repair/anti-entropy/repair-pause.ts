@@ -4,11 +4,11 @@
  * that marks a peer as alive, before it can repair with that peer.
  */
 import type { PartitionHold } from '@mendlog/core/repair';
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
-import type { ClusterPause, Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { NodeTotals } from '../../protocol/node-status.js';
-import type { AntiEntropy } from './anti-entropy.js';
+import type { Log } from '../../common/log.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { ClusterPause, Heartbeat } from '../../protocol/heartbeat-messages.ts';
+import type { NodeTotals } from '../../protocol/node-status.ts';
+import type { AntiEntropy } from './anti-entropy.ts';
 
 interface RepairPauseOptions {
   readonly peers: Pick<Peers, 'onHeartbeat' | 'isAlive'>;

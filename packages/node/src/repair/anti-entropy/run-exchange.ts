@@ -19,12 +19,12 @@ import {
   type ReplicaSummary,
   replicaSummary,
 } from '@mendlog/core/repair';
-import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
-import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { packedBytes } from '../copying/healing-link.js';
-import { adoptTrim } from './adopt-trim.js';
-import type { RepairPeers } from './session-peers.js';
-import { storeSnapshots } from './store-snapshots.js';
+import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.ts';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
+import { packedBytes } from '../copying/healing-link.ts';
+import { adoptTrim } from './adopt-trim.ts';
+import type { RepairPeers } from './session-peers.ts';
+import { storeSnapshots } from './store-snapshots.ts';
 
 export async function runExchange(
   replicas: RepairPeers,

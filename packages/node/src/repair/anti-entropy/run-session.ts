@@ -15,10 +15,10 @@ import {
   type SessionOutcome,
   type SessionStep,
 } from '@mendlog/core/repair';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import { adoptTrim } from './adopt-trim.js';
-import { blamePeer, pullItems, pushItems } from './item-copy.js';
-import type { RepairPeers } from './session-peers.js';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import { adoptTrim } from './adopt-trim.ts';
+import { blamePeer, pullItems, pushItems } from './item-copy.ts';
+import type { RepairPeers } from './session-peers.ts';
 
 /**
  * Runs one anti-entropy session to its end. If it meets corrupt records, it transfers the others and then rejects with

@@ -5,8 +5,8 @@
  */
 import { type Job, JobMeter, type JobPace, type ProgressReport } from '@mendlog/core/repair';
 import type { Clock } from '@mendlog/transport/runtime';
-import { stoppedByOperator } from '../copying/interruption.js';
-import type { JobQueue } from './job-queue.js';
+import { stoppedByOperator } from '../copying/interruption.ts';
+import type { JobQueue } from './job-queue.ts';
 
 export class RunningJobs {
   readonly #clock: Clock;

@@ -13,12 +13,12 @@ import {
   TombstonePurge,
 } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Placement } from '../../peers/placement.js';
-import type { PurgeAdoption } from './purge-adoption.js';
-import { purgeDigest } from './purge-digest.js';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Placement } from '../../peers/placement.ts';
+import type { PurgeAdoption } from './purge-adoption.ts';
+import { purgeDigest } from './purge-digest.ts';
 
 export interface TombstonePurgerOptions
   extends CommonParts<'runtime' | 'log' | 'kernel' | 'store' | 'peers' | 'writeTimeoutMs'> {

@@ -7,9 +7,9 @@
 
 import { type Store, toMendlogError } from '@mendlog/core';
 import { type ReplicaSummary, rememberTheSame, replicaSummary } from '@mendlog/core/repair';
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
-import { adoptTrim } from './adopt-trim.js';
+import type { Log } from '../../common/log.ts';
+import type { Peers } from '../../peers/peers.ts';
+import { adoptTrim } from './adopt-trim.ts';
 
 const PAGE = 10_000;
 

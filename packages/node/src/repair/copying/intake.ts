@@ -19,10 +19,10 @@ import {
   RangeReservations,
   type ReservedRanges,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Offer, OfferResponse } from '../../protocol/peer-calls/repair-calls.js';
-import type { HealingPacer } from './healing-pacer.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { MembershipView } from '../../peers/membership-view.ts';
+import type { Offer, OfferResponse } from '../../protocol/peer-calls/repair-calls.ts';
+import type { HealingPacer } from './healing-pacer.ts';
 
 interface IntakeOptions extends CommonParts<'runtime' | 'store'> {
   readonly view: Pick<MembershipView, 'epoch' | 'expect'>;

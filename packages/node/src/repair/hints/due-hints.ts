@@ -1,6 +1,6 @@
 import { decodePacked, LIMITS, type Store, type StoredHintBatch, VERSION_BYTES } from '@mendlog/core';
 import { hintedVersions, type PartitionFrame, partitionFrames } from '@mendlog/core/repair';
-import { recordsIn, type Slices, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.js';
+import { recordsIn, type Slices, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.ts';
 
 /** Hints that are sent together, and those of their records that this node still holds. */
 export class DueHints {

@@ -3,8 +3,8 @@
  * off, no replica knows of it.
  */
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.js';
-import type { HintedHandoff } from './hinted-handoff.js';
+import type { Peers } from '../../peers/peers.ts';
+import type { HintedHandoff } from './hinted-handoff.ts';
 
 export interface HandoffLagOptions {
   readonly runtime: Runtime;

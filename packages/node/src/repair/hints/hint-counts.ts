@@ -2,7 +2,7 @@
 
 import { type HintBatch, LIMITS, MendlogError } from '@mendlog/core';
 import { carriedBytes, hintedRecords } from '@mendlog/core/repair';
-import type { HealingRecorder } from '../history/healing-recorder.js';
+import type { HealingRecorder } from '../history/healing-recorder.ts';
 
 export type HintEnding = 'replayed' | 'expired' | 'dropped' | 'failed';
 

@@ -1,7 +1,7 @@
 import { encodePacked } from '@mendlog/core';
 import type { PartitionFrame } from '@mendlog/core/repair';
-import type { Peers } from '../../peers/peers.js';
-import type { RecordCopier } from '../copying/record-copier.js';
+import type { Peers } from '../../peers/peers.ts';
+import type { RecordCopier } from '../copying/record-copier.ts';
 
 /**
  * Stores hinted records on a live target. Resolves to the partitions in which the target rejected some, because they

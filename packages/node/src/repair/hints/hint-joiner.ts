@@ -7,8 +7,8 @@
  */
 import { groupValues, LIMITS, type StoredHintBatch } from '@mendlog/core';
 import { type HintPolicy, hintedRecords, hintedVersions } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { HintCounts } from './hint-counts.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { HintCounts } from './hint-counts.ts';
 
 interface HintJoinerOptions extends CommonParts<'runtime' | 'store'> {
   readonly policy: HintPolicy;

@@ -3,7 +3,7 @@
  * change, a hint that carries records is also redirected unless its target is both an old and a new replica.
  */
 import { encodePacked, type PackedGroup, type StoredHintBatch } from '@mendlog/core';
-import type { CommonParts } from '../../peers/common-parts.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
 
 type HintRedirectOptions = CommonParts<'store' | 'peers' | 'placement'>;
 

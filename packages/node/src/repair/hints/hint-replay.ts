@@ -39,16 +39,16 @@ import {
   hintedVersions,
   planReplay,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Peers } from '../../peers/peers.js';
-import { recordsIn, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.js';
-import { isInterruption } from '../copying/interruption.js';
-import type { RecordCopier } from '../copying/record-copier.js';
-import { DueHints } from './due-hints.js';
-import type { HintCounts, HintEnding } from './hint-counts.js';
-import type { HintDelivery } from './hint-delivery.js';
-import { hintPages } from './hint-pages.js';
-import type { HintRedirect } from './hint-redirect.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Peers } from '../../peers/peers.ts';
+import { recordsIn, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.ts';
+import { isInterruption } from '../copying/interruption.ts';
+import type { RecordCopier } from '../copying/record-copier.ts';
+import { DueHints } from './due-hints.ts';
+import type { HintCounts, HintEnding } from './hint-counts.ts';
+import type { HintDelivery } from './hint-delivery.ts';
+import { hintPages } from './hint-pages.ts';
+import type { HintRedirect } from './hint-redirect.ts';
 
 export interface HintReplayOptions extends CommonParts<'runtime' | 'log' | 'store'> {
   readonly peers: Pick<Peers, 'canStore'>;

@@ -8,14 +8,14 @@
 import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { KeyedMutex } from '../../common/keyed-mutex.js';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { Peers } from '../../peers/peers.js';
-import type { HealingRecorder } from '../history/healing-recorder.js';
-import { HintCounts, type HintSummary } from './hint-counts.js';
-import { HintJoiner } from './hint-joiner.js';
-import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
-import { HintReplay, type HintReplayOptions } from './hint-replay.js';
+import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { HealingRecorder } from '../history/healing-recorder.ts';
+import { HintCounts, type HintSummary } from './hint-counts.ts';
+import { HintJoiner } from './hint-joiner.ts';
+import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.ts';
+import { HintReplay, type HintReplayOptions } from './hint-replay.ts';
 
 export interface HintedHandoffOptions extends HintReplayOptions {
   readonly peers: Pick<Peers, 'self' | 'canStore' | 'onAlive'>;

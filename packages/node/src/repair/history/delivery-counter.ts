@@ -15,7 +15,7 @@ import {
   type PackedGroup,
 } from '@mendlog/core';
 import { counterSpan, type EntryKind, missingVersions, type PartitionCount } from '@mendlog/core/repair';
-import type { HealingRecorder } from './healing-recorder.js';
+import type { HealingRecorder } from './healing-recorder.ts';
 
 /**
  * The age up to which a write counts as in flight. A repair that brings a younger record to a healthy replica has

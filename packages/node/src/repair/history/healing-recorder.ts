@@ -8,9 +8,9 @@ import {
   type PartitionCount,
   totalOf,
 } from '@mendlog/core/repair';
-import type { Clocks } from '../../peers/clocks.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { HeldHistory } from '../../protocol/history-messages.js';
+import type { Clocks } from '../../peers/clocks.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { HeldHistory } from '../../protocol/history-messages.ts';
 
 interface RecorderOptions extends CommonParts<'self' | 'runtime'> {
   readonly saved: readonly HistoryEntry[];

@@ -1,6 +1,6 @@
 /** Records when peers are down, and whether they restarted or were only unreachable. */
-import type { Peers } from '../../peers/peers.js';
-import type { HealingRecorder } from './healing-recorder.js';
+import type { Peers } from '../../peers/peers.ts';
+import type { HealingRecorder } from './healing-recorder.ts';
 
 /** How long after this node's start a peer that has not been seen yet is recorded as down. Nodes start in any order. */
 const START_GRACE_MS = 30_000;

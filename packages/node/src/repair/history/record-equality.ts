@@ -3,8 +3,8 @@
  * comparisons made since then have shown every partition shared with it to be equal.
  */
 import { NOTHING_SHARED } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { HealingRecorder } from './healing-recorder.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { HealingRecorder } from './healing-recorder.ts';
 
 interface EqualityParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly recovery: { readonly isInSync: boolean };

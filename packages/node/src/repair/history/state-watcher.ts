@@ -5,8 +5,8 @@
 
 import type { DamagedBlock, DiskTrouble } from '@mendlog/core';
 import { type NodeLoss, rangesOfBlocks } from '@mendlog/core/repair';
-import type { DeliveryCounter } from './delivery-counter.js';
-import { type OutageParts, OutageWatcher } from './outage-watcher.js';
+import type { DeliveryCounter } from './delivery-counter.ts';
+import { type OutageParts, OutageWatcher } from './outage-watcher.ts';
 
 /** How long a replica that may be missing writes is assumed to stay so. The next observation comes sooner than this. */
 const TROUBLE_MS = 500;

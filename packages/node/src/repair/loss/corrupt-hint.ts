@@ -1,9 +1,9 @@
 /** Finds out what is lost with a corrupt hint that carried writes at the level ANY. */
 import { formatVersion, frameVersion, type StoredHintBatch, type Version } from '@mendlog/core';
 import { counterSpan, hintedVersions, type LostRange } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { framePages } from '../anti-entropy/frame-pages.js';
-import type { LossRecorder } from './loss-recorder.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { framePages } from '../anti-entropy/frame-pages.ts';
+import type { LossRecorder } from './loss-recorder.ts';
 
 interface HintParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly losses: LossRecorder;

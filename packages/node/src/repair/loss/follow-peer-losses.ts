@@ -1,6 +1,6 @@
 /** Fetches a peer's losses whenever its heartbeat says that they have changed (core's loss-copies.ts). */
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { LossRecorder } from './loss-recorder.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { LossRecorder } from './loss-recorder.ts';
 
 export function followPeerLosses({ peers, log }: CommonParts<'peers' | 'log'>, recorder: LossRecorder): void {
   /** The digest that was last fetched from each peer, or is being fetched. */

@@ -19,12 +19,12 @@ import {
   withoutComplete,
   withPeerLosses,
 } from '@mendlog/core/repair';
-import { DATA_LOSS_WARNING } from '../../common/log.js';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
-import type { LossWitness } from '../recovery/lineage-checks.js';
-import { lossOfGroup, withFirstPartitions } from './merge-losses.js';
-import { type RecoveredParts, recoveredStore } from './recovered-store.js';
+import { DATA_LOSS_WARNING } from '../../common/log.ts';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
+import type { LossWitness } from '../recovery/lineage-checks.ts';
+import { lossOfGroup, withFirstPartitions } from './merge-losses.ts';
+import { type RecoveredParts, recoveredStore } from './recovered-store.ts';
 
 interface LossParts extends RecoveredParts, CommonParts<'incarnation' | 'log' | 'peers'> {
   readonly recovery: { readonly isInSync: boolean };

@@ -1,7 +1,7 @@
 /** Says what is lost, from which period, and what an operator can do. */
 import { groupValues } from '@mendlog/core';
 import { counted, listed } from '@mendlog/core/repair';
-import type { Loss } from '../../protocol/loss-messages.js';
+import type { Loss } from '../../protocol/loss-messages.ts';
 
 type LossFacts = Omit<Loss, 'summary' | 'advice'>;
 

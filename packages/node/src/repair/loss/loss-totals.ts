@@ -1,7 +1,7 @@
 /** The fields of a node's health that concern damage. */
 import { recordsIn } from '@mendlog/core/repair';
-import type { NodeTotals } from '../../protocol/node-status.js';
-import type { LossRecorder } from './loss-recorder.js';
+import type { NodeTotals } from '../../protocol/node-status.ts';
+import type { LossRecorder } from './loss-recorder.ts';
 
 export function lossTotals(recorder: LossRecorder): Pick<NodeTotals, 'losses' | 'corruptRecords'> {
   const losses = recorder.recent();

@@ -1,7 +1,7 @@
 /** Combines the reports of all nodes, so that a loss which several replicas have seen is stated and counted once. */
 import { isOpenLoss, type LostRange, type NodeLoss, recordsIn } from '@mendlog/core/repair';
-import type { Loss } from '../../protocol/loss-messages.js';
-import { lossAdvice, lossSummary } from './loss-sentences.js';
+import type { Loss } from '../../protocol/loss-messages.ts';
+import { lossAdvice, lossSummary } from './loss-sentences.ts';
 
 type ReportedLoss = NodeLoss & { readonly node: string };
 type Group = [ReportedLoss, ...ReportedLoss[]];

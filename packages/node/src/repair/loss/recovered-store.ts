@@ -1,7 +1,7 @@
 /** Adapts a recovered store to the interface that core's judgeMissingWrites() needs. */
 import { type Lineage, prefixDigest } from '@mendlog/core';
 import type { RecoveredStore } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
 
 export interface RecoveredParts extends CommonParts<'self' | 'kernel' | 'store' | 'placement'> {
   readonly clocks: { commonMs(): number };

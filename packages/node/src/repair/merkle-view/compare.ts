@@ -10,13 +10,13 @@ import {
 } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import { countersOfGaps, type Gap, versionsInGap } from '@mendlog/core/repair';
-import type { MerkleComparison, TreeView } from '../../protocol/merkle-messages.js';
-import { gapsOf } from '../verification/find-gaps.js';
-import { PartitionCheck } from '../verification/partition-check.js';
-import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.js';
-import { BRIEF_PAUSES_MS, SEGMENTS_MAX } from '../verification/verifier.js';
-import type { MerkleTrees } from './merkle-trees.js';
-import { type DifferingRecord, firstRecords } from './tree-pair.js';
+import type { MerkleComparison, TreeView } from '../../protocol/merkle-messages.ts';
+import { gapsOf } from '../verification/find-gaps.ts';
+import { PartitionCheck } from '../verification/partition-check.ts';
+import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.ts';
+import { BRIEF_PAUSES_MS, SEGMENTS_MAX } from '../verification/verifier.ts';
+import type { MerkleTrees } from './merkle-trees.ts';
+import { type DifferingRecord, firstRecords } from './tree-pair.ts';
 
 export interface ComparisonParts extends ReaderParts {
   readonly trees: MerkleTrees;

@@ -2,9 +2,9 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { MerkleBuild } from '../../protocol/merkle-messages.js';
-import { type ComparisonParts, compareWithPeer, type ListedComparison } from './compare.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { MerkleBuild } from '../../protocol/merkle-messages.ts';
+import { type ComparisonParts, compareWithPeer, type ListedComparison } from './compare.ts';
 
 export type MerkleServiceParts = ComparisonParts & CommonParts<'kernel' | 'metrics'>;
 

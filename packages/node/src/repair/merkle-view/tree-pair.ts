@@ -15,11 +15,11 @@ import {
 } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import { branchesAt, type Gap, treeShape, versionsInGap } from '@mendlog/core/repair';
-import type { MerkleTreePair } from '../../protocol/proof-messages.js';
-import { gapsOf } from '../verification/find-gaps.js';
-import { PartitionCheck } from '../verification/partition-check.js';
-import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.js';
-import { BRIEF_PAUSES_MS } from '../verification/verifier.js';
+import type { MerkleTreePair } from '../../protocol/proof-messages.ts';
+import { gapsOf } from '../verification/find-gaps.ts';
+import { PartitionCheck } from '../verification/partition-check.ts';
+import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.ts';
+import { BRIEF_PAUSES_MS } from '../verification/verifier.ts';
 
 export interface TreePairParts extends ReaderParts {
   readonly kernel: DigestKernel;

@@ -12,10 +12,10 @@ import {
   mergeIdentities,
   type VoteNote,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { newestRecordMs } from '../../peers/newest-record.js';
-import type { Peers } from '../../peers/peers.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { newestRecordMs } from '../../peers/newest-record.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
 
 export interface ClusterGuardOptions extends CommonParts<'runtime' | 'log' | 'store'> {
   readonly lineage: Lineage;

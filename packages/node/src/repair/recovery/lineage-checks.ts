@@ -6,9 +6,9 @@ import type {
   HeartbeatRequest,
   LineageFields,
   RunPosition,
-} from '../../protocol/heartbeat-messages.js';
-import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.js';
-import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.js';
+} from '../../protocol/heartbeat-messages.ts';
+import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.ts';
+import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.ts';
 
 interface LineageChecksOptions extends Omit<ClusterGuardOptions, 'recover'> {
   /** Called when the store has taken a new ID, and so must recover. */

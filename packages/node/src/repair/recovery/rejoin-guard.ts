@@ -8,9 +8,9 @@ import type { Lineage } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
 import { hasSamePlacement, idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { newestRecordMs } from '../../peers/newest-record.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { newestRecordMs } from '../../peers/newest-record.ts';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
 
 interface RejoinGuardOptions extends CommonParts<'self' | 'runtime' | 'store' | 'view'> {
   readonly lineage?: Pick<Lineage, 'backupMs' | 'isReopened'> | undefined;

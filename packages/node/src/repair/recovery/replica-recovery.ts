@@ -19,9 +19,9 @@ import {
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { RecoveryStatus } from '../../protocol/node-status.js';
-import type { ClusterGuard } from './cluster-guard.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { RecoveryStatus } from '../../protocol/node-status.ts';
+import type { ClusterGuard } from './cluster-guard.ts';
 
 export interface ReplicaRecoveryOptions
   extends CommonParts<'runtime' | 'log' | 'store' | 'peers' | 'view' | 'placement'> {

@@ -8,8 +8,8 @@
 import type { Lineage } from '@mendlog/core';
 import type { StorePosition } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { LineageFields, RunPosition } from '../../protocol/heartbeat-messages.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { LineageFields, RunPosition } from '../../protocol/heartbeat-messages.ts';
 
 export interface RollbackDetectorOptions extends CommonParts<'runtime' | 'log'> {
   readonly lineage: Lineage;

@@ -1,11 +1,11 @@
 /** Has all replicas read their bytes (local-scans.ts), and then compares them. One call does a part of the work. */
 import { toMendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.js';
-import type { DeepScans } from './local-scans.js';
-import { partitionFilter } from './partition-filter.js';
-import type { Verifier } from './verifier.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.ts';
+import type { DeepScans } from './local-scans.ts';
+import { partitionFilter } from './partition-filter.ts';
+import type { Verifier } from './verifier.ts';
 
 interface DeepParts extends CommonParts<'runtime' | 'peers'> {
   readonly deepScans: DeepScans;

@@ -19,8 +19,8 @@ import {
   remainingGaps,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PartitionCheck } from './partition-check.js';
-import type { ReplicaReaders } from './replica-readers.js';
+import type { PartitionCheck } from './partition-check.ts';
+import type { ReplicaReaders } from './replica-readers.ts';
 
 export interface Effort {
   /** The pauses between comparisons. A write that takes longer than their sum counts as missing. */

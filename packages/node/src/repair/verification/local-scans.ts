@@ -20,9 +20,9 @@ import {
   MendlogError,
 } from '@mendlog/core';
 import { recordsIn } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.js';
-import { partitionFilter } from './partition-filter.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.ts';
+import { partitionFilter } from './partition-filter.ts';
 
 interface ScanParts extends CommonParts<'self' | 'runtime'> {
   readonly store: CompleteStore;

@@ -9,8 +9,8 @@
  */
 import { compareClaims, formatVersion, frameKey, frameVersion, LIMITS, type Version } from '@mendlog/core';
 import { type Gap, partOfGap, versionsInGap } from '@mendlog/core/repair';
-import type { PartitionCheck } from './partition-check.js';
-import type { ReplicaReaders } from './replica-readers.js';
+import type { PartitionCheck } from './partition-check.ts';
+import type { ReplicaReaders } from './replica-readers.ts';
 
 /** The most pages of records that one verification reads to find their keys. */
 const PAGES_MAX = 1024;

@@ -14,7 +14,7 @@ import {
   unpackIndexedRows,
 } from '@mendlog/core';
 import { type Gap, type ReplicaSummary, recordsInGaps, summariesAreEqual } from '@mendlog/core/repair';
-import type { ReplicaReaders } from './replica-readers.js';
+import type { ReplicaReaders } from './replica-readers.ts';
 
 const EMPTY_ROW = new Uint8Array(ROW_BYTES);
 /**

@@ -21,11 +21,11 @@ import {
 } from '@mendlog/core';
 import { type Caller, framesOf, requestAbandoned } from '@mendlog/core/quorum';
 import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { PeerCalls } from '../../peers/peers.js';
-import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import type { ReplicaProblem } from '../../protocol/proof-messages.js';
-import { summariesOf } from '../anti-entropy/watermark-sync.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { PeerCalls } from '../../peers/peers.ts';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
+import type { ReplicaProblem } from '../../protocol/proof-messages.ts';
+import { summariesOf } from '../anti-entropy/watermark-sync.ts';
 
 export type ReaderParts = CommonParts<'runtime' | 'log' | 'store' | 'peers'>;
 

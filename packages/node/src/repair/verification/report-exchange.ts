@@ -5,14 +5,14 @@
 
 import { type CompleteStore, chunksOf, LIMITS } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import type { CommonParts } from '../../peers/common-parts.js';
-import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
-import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
-import type { LossRecorder } from '../loss/loss-recorder.js';
-import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
-import { pastOrNever, type VerifiedTimes } from './verified-times.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.ts';
+import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.ts';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { DivergenceDetector } from '../anti-entropy/divergence-detector.ts';
+import type { LossRecorder } from '../loss/loss-recorder.ts';
+import { type ReaderParts, ReplicaReaders } from './replica-readers.ts';
+import { pastOrNever, type VerifiedTimes } from './verified-times.ts';
 
 export interface ProofExchangeParts extends ReaderParts, CommonParts<'diskMonitor' | 'placement' | 'clocks'> {
   readonly proofs: VerifiedTimes;

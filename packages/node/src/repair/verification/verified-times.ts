@@ -15,9 +15,9 @@
  * poll makes the partition clear. A later poll confirms it, and its verified time advances again.
  */
 import { type CatalogEntry, COMMON_TIME_TOLERANCE_MS } from '@mendlog/core/cluster';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { PartitionProof, ProofReport } from '../../protocol/proof-messages.js';
-import type { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { PartitionProof, ProofReport } from '../../protocol/proof-messages.ts';
+import type { ChangedPartitions } from '../anti-entropy/changed-partitions.ts';
 
 export interface ProofCatalog {
   readonly digest: Uint8Array;

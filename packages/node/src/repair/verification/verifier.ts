@@ -3,16 +3,16 @@ import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowC
 import { isInternalPartition } from '@mendlog/core/extensions';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { Loss } from '../../protocol/loss-messages.js';
-import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
-import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.js';
-import { type Effort, findGaps, summariesFor } from './find-gaps.js';
-import { OutdatedRecords } from './outdated-records.js';
-import { PartitionCheck } from './partition-check.js';
-import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
-import type { ProofExchange } from './report-exchange.js';
-import type { ProofCatalog } from './verified-times.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { Loss } from '../../protocol/loss-messages.ts';
+import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.ts';
+import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.ts';
+import { type Effort, findGaps, summariesFor } from './find-gaps.ts';
+import { OutdatedRecords } from './outdated-records.ts';
+import { PartitionCheck } from './partition-check.ts';
+import { type ReaderParts, ReplicaReaders } from './replica-readers.ts';
+import type { ProofExchange } from './report-exchange.ts';
+import type { ProofCatalog } from './verified-times.ts';
 
 export interface VerifierParts
   extends ReaderParts,

@@ -3,25 +3,25 @@
 import { originFromBits } from '@mendlog/core';
 import type { Level, WriteLevel } from '@mendlog/core/quorum';
 import { expectSupportedRelease, REQUEST_FIELDS } from '@mendlog/transport/previous-release';
-import { Catalog } from '../../cluster/catalog/catalog.js';
-import { CatalogSync } from '../../cluster/catalog/catalog-sync.js';
-import { StoredMembership } from '../../cluster/moves/stored-membership.js';
-import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.js';
-import { TokenStore, tokenDiskOf } from '../../cluster/tokens/token-store.js';
-import { TokenSync } from '../../cluster/tokens/token-sync.js';
-import { Clocks } from '../../peers/clocks.js';
-import { LayoutRecorder } from '../../peers/layout-recorder.js';
-import { MembershipView } from '../../peers/membership-view.js';
-import { newestRecordMs } from '../../peers/newest-record.js';
-import { PeerAdmission } from '../../peers/peer-admission.js';
-import { type PeerCalls, Peers } from '../../peers/peers.js';
-import { Placement } from '../../peers/placement.js';
-import { ForegroundLoad } from '../../quorum/foreground-load.js';
-import { PartitionSurvey } from '../../quorum/partition-survey.js';
-import { LineageChecks } from '../../repair/recovery/lineage-checks.js';
-import { RejoinGuard } from '../../repair/recovery/rejoin-guard.js';
-import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
-import type { ReplicationContext } from './config.js';
+import { Catalog } from '../../cluster/catalog/catalog.ts';
+import { CatalogSync } from '../../cluster/catalog/catalog-sync.ts';
+import { StoredMembership } from '../../cluster/moves/stored-membership.ts';
+import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.ts';
+import { TokenStore, tokenDiskOf } from '../../cluster/tokens/token-store.ts';
+import { TokenSync } from '../../cluster/tokens/token-sync.ts';
+import { Clocks } from '../../peers/clocks.ts';
+import { LayoutRecorder } from '../../peers/layout-recorder.ts';
+import { MembershipView } from '../../peers/membership-view.ts';
+import { newestRecordMs } from '../../peers/newest-record.ts';
+import { PeerAdmission } from '../../peers/peer-admission.ts';
+import { type PeerCalls, Peers } from '../../peers/peers.ts';
+import { Placement } from '../../peers/placement.ts';
+import { ForegroundLoad } from '../../quorum/foreground-load.ts';
+import { PartitionSurvey } from '../../quorum/partition-survey.ts';
+import { LineageChecks } from '../../repair/recovery/lineage-checks.ts';
+import { RejoinGuard } from '../../repair/recovery/rejoin-guard.ts';
+import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.ts';
+import type { ReplicationContext } from './config.ts';
 
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   /**

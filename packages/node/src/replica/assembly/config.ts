@@ -2,14 +2,14 @@
 
 import type { CompleteStore } from '@mendlog/core';
 import type { ClusterLayout } from '@mendlog/core/cluster';
-import type { PeerKey } from '../../common/cluster-secret.js';
-import type { DiskMonitor } from '../../peers/disk-monitor.js';
-import type { ReplicationPorts } from '../../ports/ports.js';
-import type { PeerCallTable } from '../../protocol/peer-procedures.js';
-import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.js';
-import type { DeliveryCounter } from '../../repair/history/delivery-counter.js';
-import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
-import type { NodeSettings, RequestSettings } from '../../settings/node-settings.js';
+import type { PeerKey } from '../../common/cluster-secret.ts';
+import type { DiskMonitor } from '../../peers/disk-monitor.ts';
+import type { ReplicationPorts } from '../../ports/ports.ts';
+import type { PeerCallTable } from '../../protocol/peer-procedures.ts';
+import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.ts';
+import type { DeliveryCounter } from '../../repair/history/delivery-counter.ts';
+import type { HealingRecorder } from '../../repair/history/healing-recorder.ts';
+import type { NodeSettings, RequestSettings } from '../../settings/node-settings.ts';
 
 export interface ReplicationConfig extends RequestSettings {
   readonly self: string;

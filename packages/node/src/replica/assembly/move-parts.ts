@@ -6,19 +6,19 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { layoutText, type NodeFacts } from '@mendlog/core/cluster';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { EpochProposer } from '../../cluster/moves/epoch-proposer.js';
-import { FoundingZones } from '../../cluster/moves/founding-zones.js';
-import { MembershipAdmin } from '../../cluster/moves/membership-admin.js';
-import { MoveDriver } from '../../cluster/moves/move-driver.js';
-import { plannedCopiesFrom } from '../../cluster/moves/move-sources.js';
-import { MoveWorker } from '../../cluster/moves/move-worker.js';
-import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.js';
-import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { MemberReport } from '../../protocol/membership-messages.js';
-import type { ClusterParts } from './cluster-parts.js';
-import type { ReplicationContext } from './config.js';
-import type { RepairParts } from './repair-parts.js';
-import type { ServingParts } from './serving-parts.js';
+import { EpochProposer } from '../../cluster/moves/epoch-proposer.ts';
+import { FoundingZones } from '../../cluster/moves/founding-zones.ts';
+import { MembershipAdmin } from '../../cluster/moves/membership-admin.ts';
+import { MoveDriver } from '../../cluster/moves/move-driver.ts';
+import { plannedCopiesFrom } from '../../cluster/moves/move-sources.ts';
+import { MoveWorker } from '../../cluster/moves/move-worker.ts';
+import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.ts';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
+import type { MemberReport } from '../../protocol/membership-messages.ts';
+import type { ClusterParts } from './cluster-parts.ts';
+import type { ReplicationContext } from './config.ts';
+import type { RepairParts } from './repair-parts.ts';
+import type { ServingParts } from './serving-parts.ts';
 
 export interface MoveParts {
   readonly membershipAdmin: MembershipAdmin;

@@ -1,19 +1,19 @@
 /** Handles RPCs from peers: serves them from the local store, and coordinates the requests they forward. */
 
-import { handlersInEpoch } from '../../peers/epoch-calls.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { peer } from '../../protocol/peer-procedures.js';
-import { observedHandlers } from '../observed-calls.js';
-import type { Replica } from '../replica-lifecycle.js';
-import { catalogHandlers } from './catalog-handlers.js';
-import { historyHandlers } from './history-handlers.js';
-import { jobHandlers } from './job-handlers.js';
-import { membershipHandlers } from './membership-handlers.js';
-import { readHandlers } from './read-handlers.js';
-import { repairHandlers } from './repair-handlers.js';
-import { type NodeReports, statusHandlers } from './status-handlers.js';
-import { tokenHandlers } from './token-handlers.js';
-import { writeHandlers } from './write-handlers.js';
+import { handlersInEpoch } from '../../peers/epoch-calls.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { peer } from '../../protocol/peer-procedures.ts';
+import { observedHandlers } from '../observed-calls.ts';
+import type { Replica } from '../replica-lifecycle.ts';
+import { catalogHandlers } from './catalog-handlers.ts';
+import { historyHandlers } from './history-handlers.ts';
+import { jobHandlers } from './job-handlers.ts';
+import { membershipHandlers } from './membership-handlers.ts';
+import { readHandlers } from './read-handlers.ts';
+import { repairHandlers } from './repair-handlers.ts';
+import { type NodeReports, statusHandlers } from './status-handlers.ts';
+import { tokenHandlers } from './token-handlers.ts';
+import { writeHandlers } from './write-handlers.ts';
 
 /** Returns the replica's peer handlers, together with those of the extensions. */
 export function peerHandlers<More extends object>(

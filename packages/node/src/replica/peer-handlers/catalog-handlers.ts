@@ -1,8 +1,8 @@
 /** Serves the peer calls for the catalog of partitions. */
 
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { catalogCalls } from '../../protocol/peer-calls/catalog-calls.js';
-import type { Replica } from '../replica-lifecycle.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { catalogCalls } from '../../protocol/peer-calls/catalog-calls.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export function catalogHandlers({
   catalog,

@@ -1,8 +1,8 @@
 /** Serves the peer calls for the healing history. */
 import { linkTo, shownStateOf } from '@mendlog/core/cluster';
 import type { HistoryEntry } from '@mendlog/core/repair';
-import type { HeldHistory, LinkReport } from '../../protocol/history-messages.js';
-import type { Replica } from '../replica-lifecycle.js';
+import type { HeldHistory, LinkReport } from '../../protocol/history-messages.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export interface HistoryHandlers {
   healingEntries(): HeldHistory;

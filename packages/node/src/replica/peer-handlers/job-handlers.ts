@@ -1,7 +1,7 @@
 /** Serves the peer calls that pause and resume repair. */
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { jobCalls } from '../../protocol/peer-calls/job-calls.js';
-import type { Replica } from '../replica-lifecycle.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { jobCalls } from '../../protocol/peer-calls/job-calls.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export function jobHandlers({
   antiEntropy: { control, holds },

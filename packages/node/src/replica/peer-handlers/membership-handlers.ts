@@ -1,10 +1,10 @@
 /** Serves the peer calls for membership changes, and the moves that follow them. */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { arrivalsOf, plannedCopiesFrom, trimmedKeysOf } from '../../cluster/moves/move-sources.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { membershipCalls } from '../../protocol/peer-calls/membership-calls.js';
-import type { Replica } from '../replica-lifecycle.js';
+import { arrivalsOf, plannedCopiesFrom, trimmedKeysOf } from '../../cluster/moves/move-sources.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { membershipCalls } from '../../protocol/peer-calls/membership-calls.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export function membershipHandlers(replica: Replica): Handlers<typeof membershipCalls> {
   const { self: nodeId, store, view, recovery, storedMembership } = replica;

@@ -10,13 +10,13 @@ import {
 } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
 import { type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
-import type { Handlers } from '../../protocol/handler-types.js';
-import { beforeLookup, hasPrefixes, listKeys, lookUpKeys } from '../../protocol/key-lookup.js';
-import { packPages } from '../../protocol/packed-pages.js';
-import type { DigestsRequest, OutlineOutcome, readCalls } from '../../protocol/peer-calls/read-calls.js';
-import { serveRanges } from '../../protocol/range-server.js';
-import { timeRangesOf } from '../../quorum/time-ranges.js';
-import type { Replica } from '../replica-lifecycle.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import { beforeLookup, hasPrefixes, listKeys, lookUpKeys } from '../../protocol/key-lookup.ts';
+import { packPages } from '../../protocol/packed-pages.ts';
+import type { DigestsRequest, OutlineOutcome, readCalls } from '../../protocol/peer-calls/read-calls.ts';
+import { serveRanges } from '../../protocol/range-server.ts';
+import { timeRangesOf } from '../../quorum/time-ranges.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
   const { store, recovery, catalog } = replica;

@@ -2,17 +2,17 @@
 
 import { decodePacked, encodeItems, MendlogError, unpackRecordItems } from '@mendlog/core';
 import { partitionSnapshots, replicaSummary, serveItems, serveSymbols } from '@mendlog/core/repair';
-import { runCooperatively } from '../../common/run-cooperatively.js';
-import { fingerprintResponse } from '../../protocol/fingerprint-check.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
-import type { repairCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { purgeDigest } from '../../repair/anti-entropy/purge-digest.js';
-import { serveRange } from '../../repair/anti-entropy/range-streaming.js';
-import { storeSnapshots } from '../../repair/anti-entropy/store-snapshots.js';
-import { treeView } from '../../repair/merkle-view/compare.js';
-import { RootPages } from '../partition-summary-pages.js';
-import type { Replica } from '../replica-lifecycle.js';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
+import { fingerprintResponse } from '../../protocol/fingerprint-check.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.ts';
+import type { repairCalls } from '../../protocol/peer-calls/repair-calls.ts';
+import { purgeDigest } from '../../repair/anti-entropy/purge-digest.ts';
+import { serveRange } from '../../repair/anti-entropy/range-streaming.ts';
+import { storeSnapshots } from '../../repair/anti-entropy/store-snapshots.ts';
+import { treeView } from '../../repair/merkle-view/compare.ts';
+import { RootPages } from '../partition-summary-pages.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;

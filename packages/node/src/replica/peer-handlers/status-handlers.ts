@@ -3,13 +3,13 @@
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import { expectSupportedRelease, RESPONSE_FIELDS } from '@mendlog/transport/previous-release';
-import { epochResponseTo } from '../../peers/epoch-gossip.js';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { Heartbeat, HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
-import type { NodeActivity, NodeTotals } from '../../protocol/node-status.js';
-import type { statusCalls } from '../../protocol/peer-calls/status-calls.js';
-import { partitionUpdates } from '../partition-updates.js';
-import type { Replica } from '../replica-lifecycle.js';
+import { epochResponseTo } from '../../peers/epoch-gossip.ts';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { Heartbeat, HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
+import type { NodeActivity, NodeTotals } from '../../protocol/node-status.ts';
+import type { statusCalls } from '../../protocol/peer-calls/status-calls.ts';
+import { partitionUpdates } from '../partition-updates.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export interface NodeReports {
   readonly totals: () => NodeTotals;

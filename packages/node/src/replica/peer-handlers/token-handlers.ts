@@ -1,8 +1,8 @@
 /** Serves the peer calls for access tokens. */
 
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { tokenCalls } from '../../protocol/peer-calls/token-calls.js';
-import type { Replica } from '../replica-lifecycle.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { tokenCalls } from '../../protocol/peer-calls/token-calls.ts';
+import type { Replica } from '../replica-lifecycle.ts';
 
 export function tokenHandlers({ tokens, tokenSync }: Replica): Handlers<typeof tokenCalls> {
   return {

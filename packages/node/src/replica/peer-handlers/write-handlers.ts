@@ -1,14 +1,14 @@
 /** Serves the peer calls for quorum writes and trims. */
 
 import { type ApplyResult, decodePacked } from '@mendlog/core';
-import type { Handlers } from '../../protocol/handler-types.js';
-import type { Acknowledgement } from '../../protocol/heartbeat-messages.js';
-import { packOutcomes } from '../../protocol/packed-outcomes.js';
-import { groupsOfWrite } from '../../protocol/packed-writes.js';
-import type { writeCalls } from '../../protocol/peer-calls/write-calls.js';
-import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
-import type { Replica } from '../replica-lifecycle.js';
-import { writeHere } from '../serial-partitions.js';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { Acknowledgement } from '../../protocol/heartbeat-messages.ts';
+import { packOutcomes } from '../../protocol/packed-outcomes.ts';
+import { groupsOfWrite } from '../../protocol/packed-writes.ts';
+import type { writeCalls } from '../../protocol/peer-calls/write-calls.ts';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
+import type { Replica } from '../replica-lifecycle.ts';
+import { writeHere } from '../serial-partitions.ts';
 
 export function writeHandlers({
   coordinator,

@@ -5,7 +5,7 @@
  * each. Further back, it reads only the commits that an ArrivalPlan has found in the index.
  */
 import { type ArrivalCursor, type Arrived, checkCursor, type Store, type TailPage } from '@mendlog/core';
-import { ArrivalPlan } from './arrival-plan.js';
+import { ArrivalPlan } from './arrival-plan.ts';
 
 interface PageLimits {
   readonly recordsMax: number;

@@ -7,8 +7,8 @@ import {
   type TailQuery,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { CommonParts } from '../../peers/common-parts.js';
-import type { RecordService } from '../../protocol/record-service.js';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { RecordService } from '../../protocol/record-service.ts';
 
 type LocalTails = Pick<RecordService, 'tail' | 'tailEnd'>;
 

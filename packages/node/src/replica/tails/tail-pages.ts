@@ -17,8 +17,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { TailQuery } from '@mendlog/transport/tail';
-import type { TailedPage } from '../../protocol/record-service.js';
-import { ArrivalWatch } from './arrival-watch.js';
+import type { TailedPage } from '../../protocol/record-service.ts';
+import { ArrivalWatch } from './arrival-watch.ts';
 
 export interface TailSource {
   readonly runtime: Runtime;

@@ -12,15 +12,15 @@ import {
 } from '@mendlog/core';
 import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Clocks } from '../../peers/clocks.js';
-import { isMajorityAlive } from '../../peers/live-majority.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
-import type { RecordService } from '../../protocol/record-service.js';
-import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.js';
-import { countArrived, nextArrivals } from './arrival-lookups.js';
-import { tailNodesOf } from './tail-nodes.js';
-import { type TailSource, tailPages } from './tail-pages.js';
+import type { Clocks } from '../../peers/clocks.ts';
+import { isMajorityAlive } from '../../peers/live-majority.ts';
+import type { Peers } from '../../peers/peers.ts';
+import type { Placement } from '../../peers/placement.ts';
+import type { RecordService } from '../../protocol/record-service.ts';
+import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.ts';
+import { countArrived, nextArrivals } from './arrival-lookups.ts';
+import { tailNodesOf } from './tail-nodes.ts';
+import { type TailSource, tailPages } from './tail-pages.ts';
 
 export interface TailsOptions extends HandoffLagOptions {
   readonly runtime: Runtime;

@@ -15,7 +15,7 @@ import { Connection } from '@mendlog/transport/connection';
 import { ownerProof } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { API, binaryCalls } from '../../../src/process/all-calls.js';
+import { API, binaryCalls } from '../../../src/process/all-calls.ts';
 
 const secret = 'a secret for the tests of access';
 const OWNER = ownerProof(Buffer.from(secret));

@@ -10,8 +10,8 @@ import { Connection } from '@mendlog/transport/connection';
 import { ownerProof } from '@mendlog/transport/psk';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { API } from '../../../src/process/all-calls.js';
-import { rest } from '../../../src/process/extensions.js';
+import { API } from '../../../src/process/all-calls.ts';
+import { rest } from '../../../src/process/extensions.ts';
 
 const secret = 'a secret for the tests of defaults';
 const PRIVATE = 'private-value';

@@ -8,7 +8,7 @@ import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { whileServed } from '../../../src/api/calls/authorization/end-with-token.js';
+import { whileServed } from '../../../src/api/calls/authorization/end-with-token.ts';
 
 let cluster: BareCluster;
 let gateway: Awaited<ReturnType<typeof gatewayOf>>;

@@ -11,12 +11,12 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { createTRPCClient, httpLink } from '@trpc/client';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { createGateway, type Gateway } from '../../../src/index.js';
-import type { AppRouter, NodeCalls } from '../../../src/process/all-calls.js';
-import { createNode } from '../../../src/process/create-node.js';
-import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.js';
-import { abandonmentOf, RequestCaller } from '../../../src/protocol/request-caller.js';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
+import { createGateway, type Gateway } from '../../../src/index.ts';
+import type { AppRouter, NodeCalls } from '../../../src/process/all-calls.ts';
+import { createNode } from '../../../src/process/create-node.ts';
+import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.ts';
+import { abandonmentOf, RequestCaller } from '../../../src/protocol/request-caller.ts';
+import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
 
 const LISTEN = '127.0.0.1:0';
 let cluster: BareCluster;

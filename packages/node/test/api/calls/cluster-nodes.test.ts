@@ -1,7 +1,7 @@
 // A gateway repeats a read on another replica only if the first one was cut off from replicas that are running.
 import { MendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { Nodes } from '../../../src/api/calls/cluster-nodes.js';
+import { Nodes } from '../../../src/api/calls/cluster-nodes.ts';
 
 const unavailable = (...missing: string[]) => new MendlogError('UNAVAILABLE', '', { details: { missing } });
 const timeout = new MendlogError('READ_TIMEOUT', '');

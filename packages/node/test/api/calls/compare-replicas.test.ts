@@ -1,8 +1,8 @@
 // The comparison of replicas that the console shows. It uses partition summaries, and reads no records.
 
 import { expect, test } from 'vitest';
-import { ReplicaTable } from '../../../src/api/calls/cluster/replica-table.js';
-import type { Held } from '../../../src/protocol/node-status.js';
+import { ReplicaTable } from '../../../src/api/calls/cluster/replica-table.ts';
+import type { Held } from '../../../src/protocol/node-status.ts';
 
 const of = (partitionId: string, records: number, root = `${records}`) => ({ partitionId, records, root });
 

@@ -1,7 +1,7 @@
 // Declarations that must not compile. `npm run check` checks this file's types; nothing runs it.
 import { z } from 'zod';
-import { mutation, query } from '../../../src/api/calls/json-call.js';
-import { mutation as binaryMutation } from '../../../src/protocol/binary-call.js';
+import { mutation, query } from '../../../src/api/calls/json-call.ts';
+import { mutation as binaryMutation } from '../../../src/protocol/binary-call.ts';
 
 const input = z.object({ partitionId: z.string() });
 const policy = { needs: 'administer', route: 'partition', scope: 'partition' } as const;

@@ -1,9 +1,9 @@
 // The health status that a node reports, for each combination of its own state and that of its fake peers.
 import { expect, test } from 'vitest';
-import { healthOf } from '../../../src/api/calls/cluster/health.js';
-import type { NodeTotals } from '../../../src/protocol/node-status.js';
-import { idleFitness } from '../../support/idle-fitness.js';
-import { staticView } from '../../support/static-view.js';
+import { healthOf } from '../../../src/api/calls/cluster/health.ts';
+import type { NodeTotals } from '../../../src/protocol/node-status.ts';
+import { idleFitness } from '../../support/idle-fitness.ts';
+import { staticView } from '../../support/static-view.ts';
 
 const TOTALS: NodeTotals = { partitions: 1, records: 2 };
 const NEW: NodeTotals = { ...TOTALS, withoutVote: { partitions: 1, first: ['p'], waitsFor: ['n2'] } };

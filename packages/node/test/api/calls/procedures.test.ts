@@ -3,13 +3,13 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { CallContext, HandlerTable } from '../../../src/api/calls/call-pipeline.js';
-import { errorShapeOf } from '../../../src/api/calls/error-shape.js';
-import { dispatchCall as dispatchIn, type IncomingCall } from '../../../src/api/http/binary-dispatch.js';
-import { AdmissionControl } from '../../../src/api/overload/admission-control.js';
-import { API, router } from '../../../src/process/all-calls.js';
-import { ANYONE, PEER } from '../../../src/protocol/identity.js';
-import { abandonmentOf } from '../../../src/protocol/request-caller.js';
+import type { CallContext, HandlerTable } from '../../../src/api/calls/call-pipeline.ts';
+import { errorShapeOf } from '../../../src/api/calls/error-shape.ts';
+import { dispatchCall as dispatchIn, type IncomingCall } from '../../../src/api/http/binary-dispatch.ts';
+import { AdmissionControl } from '../../../src/api/overload/admission-control.ts';
+import { API, router } from '../../../src/process/all-calls.ts';
+import { ANYONE, PEER } from '../../../src/protocol/identity.ts';
+import { abandonmentOf } from '../../../src/protocol/request-caller.ts';
 
 const dispatchCall = dispatchIn.bind(undefined, API.declarations);
 

@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
-import { replicaComparison } from '../../../src/api/calls/cluster/replicas.js';
+import { replicaComparison } from '../../../src/api/calls/cluster/replicas.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

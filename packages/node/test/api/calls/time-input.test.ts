@@ -1,6 +1,6 @@
 // Parsing of the time bounds of API calls: each supported format, numeric bounds, and ambiguous or invalid input.
 import { expect, test } from 'vitest';
-import { records } from '../../../src/api/calls/records/procedures.js';
+import { records } from '../../../src/api/calls/records/procedures.ts';
 
 const NOON = Date.parse('2026-11-24T12:00:00Z');
 

@@ -3,9 +3,9 @@ import { type ErrorCode, MendlogError } from '@mendlog/core';
 import type { AtomicWrite, SerialOutcome } from '@mendlog/core/extensions';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { writeAllOver } from '../../../src/api/calls/records/write-all.js';
-import { LOCAL_CALLER } from '../../../src/protocol/request-caller.js';
-import { SENDS_MAX } from '../../../src/quorum/group-writer.js';
+import { writeAllOver } from '../../../src/api/calls/records/write-all.ts';
+import { LOCAL_CALLER } from '../../../src/protocol/request-caller.ts';
+import { SENDS_MAX } from '../../../src/quorum/group-writer.ts';
 
 const value = new Uint8Array(1);
 const WRITES = {

@@ -6,8 +6,8 @@ import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Connection } from '@mendlog/transport/connection';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Neighbour } from '../../support/neighbour.js';
-import { sendRaw } from '../../support/raw-http.js';
+import { Neighbour } from '../../support/neighbour.ts';
+import { sendRaw } from '../../support/raw-http.ts';
 
 const folder = temporaryFolder();
 const reasons: unknown[] = [];

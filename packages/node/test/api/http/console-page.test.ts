@@ -2,7 +2,7 @@
 // bundled into one file.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { expect, test, vi } from 'vitest';
-import { serveConsole } from '../../../src/api/http/console-page.js';
+import { serveConsole } from '../../../src/api/http/console-page.ts';
 
 vi.mock('node:fs', () => ({
   readFileSync() {

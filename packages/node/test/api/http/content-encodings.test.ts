@@ -3,7 +3,7 @@ import { constants, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';
-import { countIn, JSON_TYPE, MIB, post, storedIn, zstdOfRuns } from '../../support/log-bodies.js';
+import { countIn, JSON_TYPE, MIB, post, storedIn, zstdOfRuns } from '../../support/log-bodies.ts';
 
 const folder = temporaryFolder();
 const node = await createNode({ dataDir: folder.path });

@@ -7,8 +7,8 @@ import { SEED } from '@mendlog/test-support/seed';
 import { seededBytes } from '@mendlog/test-support/seeded-bytes';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Neighbour } from '../../support/neighbour.js';
-import { type RawAnswer, rawRequest, sendRaw } from '../../support/raw-http.js';
+import { Neighbour } from '../../support/neighbour.ts';
+import { type RawAnswer, rawRequest, sendRaw } from '../../support/raw-http.ts';
 
 /** Long enough for a client that sends immediately, even on a busy machine. */
 const TIMEOUTS = { headersMs: 2000, requestMs: 3000 };

@@ -10,8 +10,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Packr } from 'msgpackr';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { Neighbour } from '../../support/neighbour.js';
-import { rawRequest, sendRaw } from '../../support/raw-http.js';
+import { Neighbour } from '../../support/neighbour.ts';
+import { rawRequest, sendRaw } from '../../support/raw-http.ts';
 
 const SUBPROTOCOL = 'mendlog.11';
 const packr = new Packr({ useRecords: false, mapsAsObjects: true });

@@ -8,7 +8,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { TrustedProxies } from '../../../src/api/http/trusted-proxies.js';
+import { TrustedProxies } from '../../../src/api/http/trusted-proxies.ts';
 
 const secret = 'a secret for the tests of HTTP';
 const OWNER = ownerProof(Buffer.from(secret));

@@ -7,8 +7,8 @@ import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { JsonSockets, type JsonSocketsOptions } from '../../../src/api/http/json-sockets.js';
-import { router } from '../../../src/process/all-calls.js';
+import { JsonSockets, type JsonSocketsOptions } from '../../../src/api/http/json-sockets.ts';
+import { router } from '../../../src/process/all-calls.ts';
 
 interface Served extends AsyncDisposable {
   readonly sockets: JsonSockets;

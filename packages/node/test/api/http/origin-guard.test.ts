@@ -4,9 +4,9 @@ import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { OriginGuard, type SiteOptions } from '../../../src/api/http/origin-guard.js';
-import { originOf } from '../../../src/common/parse-origin.js';
-import { rawRequest, sendRaw } from '../../support/raw-http.js';
+import { OriginGuard, type SiteOptions } from '../../../src/api/http/origin-guard.ts';
+import { originOf } from '../../../src/common/parse-origin.ts';
+import { rawRequest, sendRaw } from '../../support/raw-http.ts';
 
 interface Asked {
   readonly headers: Readonly<Record<string, string>>;

@@ -3,7 +3,7 @@
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { rawRequest, sendRaw } from '../../support/raw-http.js';
+import { rawRequest, sendRaw } from '../../support/raw-http.ts';
 
 test.each([
   ['a level in the query', '?consistency=ALL', {}, 'PUT /api/keys/:partitionId/:key takes no query'],

@@ -15,8 +15,8 @@ import { Connection, type ConnectionOptions } from '@mendlog/transport/connectio
 import { isLoopback, pskClientOptions, pskOf } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { Neighbour } from '../../support/neighbour.js';
-import { sendRaw } from '../../support/raw-http.js';
+import { Neighbour } from '../../support/neighbour.ts';
+import { sendRaw } from '../../support/raw-http.ts';
 
 const SECRET = 'a secret of the test cluster';
 const psk = pskOf(new TextEncoder().encode(SECRET));

@@ -3,7 +3,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { createTRPCUntypedClient, httpBatchLink, httpBatchStreamLink } from '@trpc/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
-import { API } from '../../../src/process/all-calls.js';
+import { API } from '../../../src/process/all-calls.ts';
 
 type Page = Record<string, unknown> & { readonly next?: string };
 

@@ -14,7 +14,7 @@ import {
   isTRPCClientError,
 } from '@trpc/client';
 import { expect, test } from 'vitest';
-import { API } from '../../../src/process/all-calls.js';
+import { API } from '../../../src/process/all-calls.ts';
 
 const POST = { methodOverride: 'POST' } as const;
 const JSON_TYPE = { 'content-type': 'application/json' };

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { DiskForecast, diskSpaceOf } from '../../../src/api/metrics/disk-forecast.js';
+import { DiskForecast, diskSpaceOf } from '../../../src/api/metrics/disk-forecast.ts';
 
 test('disk forecast: tracks growth over the last hour despite fluctuations from checkpoints', () => {
   let [nowMs, free, noise, tick] = [0, 1e10, 0, () => {}];

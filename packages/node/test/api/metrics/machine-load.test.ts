@@ -1,6 +1,6 @@
 // The CPU usage that a node reports for the console.
 import { expect, test } from 'vitest';
-import { machineLoad } from '../../../src/api/metrics/machine-load.js';
+import { machineLoad } from '../../../src/api/metrics/machine-load.ts';
 
 test('load: CPU usage is averaged over the time since the previous sample', () => {
   let nowMs = 0;

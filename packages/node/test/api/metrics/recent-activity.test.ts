@@ -1,6 +1,6 @@
 // RecentActivity: a node's counts and latencies of the last ten minutes, which the console shows.
 import { expect, test } from 'vitest';
-import { RecentActivity } from '../../../src/api/metrics/recent-activity.js';
+import { RecentActivity } from '../../../src/api/metrics/recent-activity.ts';
 
 test('recent activity: intervals close automatically, idle intervals are included, and ten minutes are kept', () => {
   let nowMs = 0;

@@ -1,8 +1,8 @@
 // Admission control: limits on work in flight, and the order in which calls are shed.
 
 import { describe, expect, test } from 'vitest';
-import { AdmissionControl } from '../../../src/api/overload/admission-control.js';
-import { API } from '../../../src/process/all-calls.js';
+import { AdmissionControl } from '../../../src/api/overload/admission-control.ts';
+import { API } from '../../../src/process/all-calls.ts';
 
 const OVERLOADED = expect.objectContaining({ code: 'OVERLOADED', details: { retryAfterMs: 50 } });
 

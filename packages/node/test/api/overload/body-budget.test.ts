@@ -1,9 +1,9 @@
 // The limits on the memory and event-loop time that all request bodies share.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { decodeScheduler } from '../../../src/api/http/decode-scheduler.js';
-import { withJsonAccount } from '../../../src/api/http/request-body.js';
-import { BODY_BUDGET, BodyBudget } from '../../../src/api/overload/body-budget.js';
+import { decodeScheduler } from '../../../src/api/http/decode-scheduler.ts';
+import { withJsonAccount } from '../../../src/api/http/request-body.ts';
+import { BODY_BUDGET, BodyBudget } from '../../../src/api/overload/body-budget.ts';
 
 const { poolBytes, smallBytesMax } = BODY_BUDGET;
 

@@ -11,9 +11,9 @@ import { version } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { createNode } from '../../../src/process/create-node.js';
-import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.js';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
+import { createNode } from '../../../src/process/create-node.ts';
+import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.ts';
+import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
 
 const VALUE = Buffer.from('x');
 /** The maximum number of requests that a client has in flight to one node. */

@@ -4,7 +4,7 @@ import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { RateLimiter } from '../../../src/api/overload/rate-limiter.js';
+import { RateLimiter } from '../../../src/api/overload/rate-limiter.ts';
 
 function refusalOf(spend: () => void): MendlogError | undefined {
   try {

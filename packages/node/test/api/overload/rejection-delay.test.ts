@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
-import { RejectionDelay } from '../../../src/api/overload/rejection-delay.js';
+import { RejectionDelay } from '../../../src/api/overload/rejection-delay.ts';
 
 test('rejection delay: a burst of rejections is spread over one second and does not delay later ones', async () => {
   using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);

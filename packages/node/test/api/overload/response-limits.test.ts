@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { jsonBytesOf } from '../../../src/api/calls/value-sizes.js';
-import { QuerySlots } from '../../../src/api/overload/query-slots.js';
-import { ResponseBudget } from '../../../src/api/overload/response-budget.js';
+import { jsonBytesOf } from '../../../src/api/calls/value-sizes.ts';
+import { QuerySlots } from '../../../src/api/overload/query-slots.ts';
+import { ResponseBudget } from '../../../src/api/overload/response-budget.ts';
 
 const MB = 1_000_000;
 

@@ -7,9 +7,9 @@ import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { jsonCalls } from '../../../src/process/all-calls.js';
+import { jsonCalls } from '../../../src/process/all-calls.ts';
 
-const ENTRY = new URL('../../../dist/index.js', import.meta.url).href;
+const ENTRY = new URL('../../../src/index.ts', import.meta.url).href;
 const folder = temporaryFolder();
 const children: ChildProcess[] = [];
 const urls = { node: '', gateway: '' };

@@ -5,8 +5,8 @@ import { soon } from '@mendlog/test-support/eventually';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { TailItem } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
-import { ResponseBudget } from '../../../src/api/overload/response-budget.js';
-import { TailPacer } from '../../../src/api/overload/tail-pacer.js';
+import { ResponseBudget } from '../../../src/api/overload/response-budget.ts';
+import { TailPacer } from '../../../src/api/overload/tail-pacer.ts';
 
 const MB = 1_000_000;
 const PAGES = [1, 2, 3, 4, 5];

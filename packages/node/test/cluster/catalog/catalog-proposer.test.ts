@@ -2,10 +2,10 @@
 
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Catalog } from '../../../src/cluster/catalog/catalog.js';
-import { PartitionChanges } from '../../../src/cluster/catalog/partition-changes.js';
-import { createNode } from '../../../src/process/create-node.js';
-import type { CatalogRequest, CatalogResponse } from '../../../src/protocol/catalog-messages.js';
+import { Catalog } from '../../../src/cluster/catalog/catalog.ts';
+import { PartitionChanges } from '../../../src/cluster/catalog/partition-changes.ts';
+import { createNode } from '../../../src/process/create-node.ts';
+import type { CatalogRequest, CatalogResponse } from '../../../src/protocol/catalog-messages.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -3,7 +3,7 @@ import { completeStore, LIMITS } from '@mendlog/core';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { trimmedKeysOf } from '../../../src/cluster/moves/move-sources.js';
+import { trimmedKeysOf } from '../../../src/cluster/moves/move-sources.ts';
 
 test('move: a source finishes a long trim although its store never becomes idle', async () => {
   await using opened = new TestStore();

@@ -4,11 +4,11 @@ import { MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { TokenStore } from '../../../src/cluster/tokens/token-store.js';
-import { TokenSync } from '../../../src/cluster/tokens/token-sync.js';
-import { silentLog } from '../../../src/common/log.js';
-import { MembershipView } from '../../../src/peers/membership-view.js';
-import type { Peers } from '../../../src/peers/peers.js';
+import { TokenStore } from '../../../src/cluster/tokens/token-store.ts';
+import { TokenSync } from '../../../src/cluster/tokens/token-sync.ts';
+import { silentLog } from '../../../src/common/log.ts';
+import { MembershipView } from '../../../src/peers/membership-view.ts';
+import type { Peers } from '../../../src/peers/peers.ts';
 
 const TOKEN = {
   id: '0'.repeat(12),

@@ -6,13 +6,13 @@ import type { TokenEntry } from '@mendlog/core/cluster';
 import { TokenEntryShape } from '@mendlog/storage/formats';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { tokenHandlers } from '../../../src/api/calls/tokens/handlers.js';
-import { newToken } from '../../../src/cluster/tokens/token-format.js';
-import { TokenStore } from '../../../src/cluster/tokens/token-store.js';
-import { MembershipView } from '../../../src/peers/membership-view.js';
-import type { Peers } from '../../../src/peers/peers.js';
-import { identityOf, OWNER } from '../../../src/protocol/identity.js';
-import type { RequestCaller } from '../../../src/protocol/request-caller.js';
+import { tokenHandlers } from '../../../src/api/calls/tokens/handlers.ts';
+import { newToken } from '../../../src/cluster/tokens/token-format.ts';
+import { TokenStore } from '../../../src/cluster/tokens/token-store.ts';
+import { MembershipView } from '../../../src/peers/membership-view.ts';
+import type { Peers } from '../../../src/peers/peers.ts';
+import { identityOf, OWNER } from '../../../src/protocol/identity.ts';
+import type { RequestCaller } from '../../../src/protocol/request-caller.ts';
 
 const clocks = { stampMs: () => 1000, ownTrustedMs: () => 1000 };
 const token: TokenEntry = {

@@ -5,8 +5,8 @@ import { ballotsOf, companionsOf, usedKeysOf } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Catalog } from '../../../src/cluster/catalog/catalog.js';
-import { RegisterSweeper } from '../../../src/extensions/conditional-writes/register-sweeper.js';
+import { Catalog } from '../../../src/cluster/catalog/catalog.ts';
+import { RegisterSweeper } from '../../../src/extensions/conditional-writes/register-sweeper.ts';
 
 const WAIT = { timeout: 30_000 };
 const LONGEST = `${'n'.repeat(193)}@serial`;

@@ -5,13 +5,13 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { soon } from '@mendlog/test-support/eventually';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.js';
-import { PartitionOwners } from '../../../src/extensions/conditional-writes/partition-owners.js';
+import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.ts';
+import { PartitionOwners } from '../../../src/extensions/conditional-writes/partition-owners.ts';
 import {
   CARRYING_BATCHES_MAX,
   KNOWN_SLOTS_MAX,
   UsedKeys,
-} from '../../../src/extensions/conditional-writes/used-keys.js';
+} from '../../../src/extensions/conditional-writes/used-keys.ts';
 
 let cluster: BareCluster;
 

@@ -11,8 +11,8 @@ import { draftKeysOf } from '@mendlog/core/extensions';
 import { NO_DEADLINE } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
-import type { OwnerPorts } from '../../../src/extensions/conditional-writes/owner-ports.js';
-import { PartitionOwners } from '../../../src/extensions/conditional-writes/partition-owners.js';
+import type { OwnerPorts } from '../../../src/extensions/conditional-writes/owner-ports.ts';
+import { PartitionOwners } from '../../../src/extensions/conditional-writes/partition-owners.ts';
 
 function stalledOwners(limits: object) {
   const takeovers: (() => void)[] = [];

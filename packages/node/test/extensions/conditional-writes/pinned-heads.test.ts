@@ -15,8 +15,8 @@ import {
 import type { KeyQuery } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
-import { PinnedHeads } from '../../../src/extensions/conditional-writes/pinned-heads.js';
-import type { LastRecords } from '../../../src/replica/extension-host.js';
+import { PinnedHeads } from '../../../src/extensions/conditional-writes/pinned-heads.ts';
+import type { LastRecords } from '../../../src/replica/extension-host.ts';
 
 const partition = 'p@serial';
 

@@ -3,7 +3,7 @@ import { decodePacked, MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { expect, test, vi } from 'vitest';
-import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
+import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
 
 const NAMES = ['appended@serial', 'idle@serial', 'holed@serial'] as const;
 

@@ -7,7 +7,7 @@ import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';
 import { describe, expect, test, vi } from 'vitest';
-import { memoryStoreOptions } from '../../support/memory-store-options.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 

@@ -6,9 +6,9 @@ import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.js';
-import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
+import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.ts';
+import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
+import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
 
 let cluster: BareCluster;
 let client: Client;

@@ -1,8 +1,8 @@
 import { MemoryStore } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
-import { ConsumerStore } from '../../../src/extensions/consumers/consumer-store.js';
-import { memoryStoreOptions } from '../../support/memory-store-options.js';
+import { ConsumerStore } from '../../../src/extensions/consumers/consumer-store.ts';
+import { memoryStoreOptions } from '../../support/memory-store-options.ts';
 
 test('consumer store: an import is noted although the first page of keys has only removed consumers', async () => {
   const store = Object.assign(new MemoryStore(memoryStoreOptions()), { scanKeys: undefined });

@@ -1,7 +1,7 @@
 // Three replicas that disagree about which of them coordinates the consumers.
 import { CONSUMER_LEASE_MS, ConsumerLeases, type LeaseVoteRequest } from '@mendlog/core/extensions';
 import { expect, test } from 'vitest';
-import { LeaseElection } from '../../../src/extensions/consumers/lease-election.js';
+import { LeaseElection } from '../../../src/extensions/consumers/lease-election.ts';
 
 const REPLICAS = ['a', 'b', 'c'];
 const REPLACEMENT = { consumer: 'p/c', counter: 7, leaseMs: CONSUMER_LEASE_MS };

@@ -14,10 +14,10 @@ import { countOf } from '@mendlog/test-support/count';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
-import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
-import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.js';
-import { stateKeyOf } from '../../../src/quorum/key-register.js';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
+import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
+import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.ts';
+import { stateKeyOf } from '../../../src/quorum/key-register.ts';
+import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
 
 const SECRET = 'hunter2hunter2';
 const lines = (count: number) =>

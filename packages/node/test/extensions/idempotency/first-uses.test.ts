@@ -2,8 +2,8 @@
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { FirstUses } from '../../../src/extensions/idempotency/first-uses.js';
-import { LOCAL_CALLER } from '../../../src/protocol/request-caller.js';
+import { FirstUses } from '../../../src/extensions/idempotency/first-uses.ts';
+import { LOCAL_CALLER } from '../../../src/protocol/request-caller.ts';
 
 test('first uses: a full queue refuses appends, and a repeat does not wait for it', async () => {
   const takeover = Promise.withResolvers<never>();

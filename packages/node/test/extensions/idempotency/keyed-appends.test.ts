@@ -4,8 +4,8 @@ import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { Catalog } from '../../../src/cluster/catalog/catalog.js';
-import { GroupWriter } from '../../../src/quorum/group-writer.js';
+import { Catalog } from '../../../src/cluster/catalog/catalog.ts';
+import { GroupWriter } from '../../../src/quorum/group-writer.ts';
 
 const once = { idempotencyKey: 'k' };
 let cluster: BareCluster;

@@ -6,11 +6,11 @@ import { createGateway, createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import { afterAll, describe, expect, test } from 'vitest';
-import { parseBulk } from '../../../src/extensions/ingest/bulk-items.js';
-import { BulkWrite } from '../../../src/extensions/ingest/bulk-write.js';
-import { sendOutcomes } from '../../../src/extensions/ingest/elasticsearch-responses.js';
-import { storeEvents } from '../../../src/extensions/ingest/store-events.js';
-import { MIB, post, storedIn } from '../../support/log-bodies.js';
+import { parseBulk } from '../../../src/extensions/ingest/bulk-items.ts';
+import { BulkWrite } from '../../../src/extensions/ingest/bulk-write.ts';
+import { sendOutcomes } from '../../../src/extensions/ingest/elasticsearch-responses.ts';
+import { storeEvents } from '../../../src/extensions/ingest/store-events.ts';
+import { MIB, post, storedIn } from '../../support/log-bodies.ts';
 
 const secret = 'a secret for the tests of ingest';
 const owner = { authorization: `Bearer ${ownerProof(Buffer.from(secret))}` };

@@ -15,9 +15,9 @@ import {
   resourceLogs,
   snappy,
   zstdOfRuns,
-} from '../../support/log-bodies.js';
+} from '../../support/log-bodies.ts';
 
-const ENTRY = new URL('../../../dist/index.js', import.meta.url).href;
+const ENTRY = new URL('../../../src/index.ts', import.meta.url).href;
 const RSS_MIB_MAX = 448;
 const folder = temporaryFolder();
 let child: ChildProcessWithoutNullStreams;

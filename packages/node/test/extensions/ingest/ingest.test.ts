@@ -6,8 +6,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { losslessText } from '../../../src/extensions/ingest/json-text.js';
-import { plainEvents } from '../../../src/extensions/ingest/plain-events.js';
+import { losslessText } from '../../../src/extensions/ingest/json-text.ts';
+import { plainEvents } from '../../../src/extensions/ingest/plain-events.ts';
 import {
   countIn,
   field,
@@ -22,7 +22,7 @@ import {
   storedIn,
   varint,
   zstdOfRuns,
-} from '../../support/log-bodies.js';
+} from '../../support/log-bodies.ts';
 
 const secret = 'a secret for the tests of ingest';
 const folder = temporaryFolder();

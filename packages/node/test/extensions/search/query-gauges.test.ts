@@ -3,7 +3,7 @@
 import { createGateway, createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';
-import { post } from '../../support/log-bodies.js';
+import { post } from '../../support/log-bodies.ts';
 
 const folder = temporaryFolder();
 const node = await createNode({ id: 'n1', dataDir: folder.path });

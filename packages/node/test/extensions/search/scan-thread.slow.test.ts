@@ -3,7 +3,7 @@ import { loadMatcher } from '@mendlog/query/matcher';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { ScanThread } from '../../../src/extensions/search/scan-thread.js';
+import { ScanThread } from '../../../src/extensions/search/scan-thread.ts';
 
 const LINES = 12_000;
 const { bytes = Buffer.of(), headBytes } =
@@ -46,7 +46,7 @@ async function started(main: URL) {
 
 test('scan thread: starts on demand, and accepts only jobs that it can start soon unless the caller is busy', async () => {
   const thread = await started(
-    new URL('../../../dist/extensions/search/scan-thread-main.js', import.meta.url),
+    new URL('../../../src/extensions/search/scan-thread-main.ts', import.meta.url),
   );
   const results = await Promise.all(
     [false, false, false, false, true].map((isBusy) => thread.offer(jobOf('err:timeout'), isBusy)),
@@ -58,7 +58,7 @@ test('scan thread: starts on demand, and accepts only jobs that it can start soo
 
 test('scan thread: keeps the streams of a block until it is told to forget them', async () => {
   const thread = await started(
-    new URL('../../../dist/extensions/search/scan-thread-main.js', import.meta.url),
+    new URL('../../../src/extensions/search/scan-thread-main.ts', import.meta.url),
   );
   const head = bytes.subarray(0, headBytes);
   const lacksStreams = async (body: Uint8Array) => {
@@ -75,7 +75,7 @@ test('scan thread: keeps the streams of a block until it is told to forget them'
 
 test('scan thread: if it dies, its job has no result and later jobs run on the calling thread', async () => {
   const source = `import { parentPort } from 'node:worker_threads';
-    import { ThreadCalls } from '${new URL('../../../../transport/dist/threads/index.js', import.meta.url)}';
+    import { ThreadCalls } from '${new URL('../../../../transport/src/threads/index.ts', import.meta.url)}';
     new ThreadCalls(parentPort, { start() {}, scan: (job) => (job.definition.query ? process.exit(1) : 1) });`;
   const thread = await started(new URL(`data:text/javascript,${encodeURIComponent(source)}`));
   await expect(thread.offer(jobOf('fatal'), false)).resolves.toBeUndefined();

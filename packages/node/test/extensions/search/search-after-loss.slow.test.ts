@@ -8,8 +8,8 @@ import { counters } from '@mendlog/test-support/records';
 import { SEED } from '@mendlog/test-support/seed';
 import { loseSegments, segmentPaths } from '@mendlog/test-support/spoil-frame';
 import { expect, test } from 'vitest';
-import { silentLog } from '../../../src/common/log.js';
-import { patternsWithout } from '../../../src/extensions/search/explain-loss.js';
+import { silentLog } from '../../../src/common/log.ts';
+import { patternsWithout } from '../../../src/extensions/search/explain-loss.ts';
 
 const PATIENCE = { timeout: 30_000 };
 const ALL = { consistency: 'ALL' } as const;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, expect, test, vi } from 'vitest';
-import { SearchCoordinator } from '../../../src/extensions/search/coordination/search-coordinator.js';
-import { createNode } from '../../../src/process/create-node.js';
+import { SearchCoordinator } from '../../../src/extensions/search/coordination/search-coordinator.ts';
+import { createNode } from '../../../src/process/create-node.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -3,17 +3,17 @@ import { readFileSync } from 'node:fs';
 import { nearestName } from '@mendlog/core';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { duplicateKeyOf, jsonSyntaxError } from '../../../src/common/json-problems.js';
-import { withDefaults } from '../../../src/common/with-defaults.js';
+import { duplicateKeyOf, jsonSyntaxError } from '../../../src/common/json-problems.ts';
+import { withDefaults } from '../../../src/common/with-defaults.ts';
 import {
   mergeSettings,
   settingsOfEnvironment,
   settingsOfFile,
   settingsOfOptions,
   variableOf,
-} from '../../../src/process/config/read-config.js';
-import { SETTING_KEYS, settingOf } from '../../../src/process/config/setting-keys.js';
-import { gatewayOptionsOf, nodeOptionsOf } from '../../../src/process/config/settings-to-options.js';
+} from '../../../src/process/config/read-config.ts';
+import { SETTING_KEYS, settingOf } from '../../../src/process/config/setting-keys.ts';
+import { gatewayOptionsOf, nodeOptionsOf } from '../../../src/process/config/settings-to-options.ts';
 
 const file = (content: unknown) => settingsOfFile(JSON.stringify(content), 'mendlog.json');
 const badConfig = (message: string | RegExp) =>

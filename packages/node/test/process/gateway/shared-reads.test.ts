@@ -10,9 +10,9 @@ import { frame, groupOf } from '@mendlog/test-support/records';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { createTRPCClient, httpBatchLink } from '@trpc/client';
 import { expect, test } from 'vitest';
-import type { AppRouter } from '../../../src/index.js';
-import { type ReadCalls, SharedReads } from '../../../src/process/gateway/shared-reads.js';
-import { LOCAL_CALLER, RequestCaller } from '../../../src/protocol/request-caller.js';
+import type { AppRouter } from '../../../src/index.ts';
+import { type ReadCalls, SharedReads } from '../../../src/process/gateway/shared-reads.ts';
+import { LOCAL_CALLER, RequestCaller } from '../../../src/protocol/request-caller.ts';
 
 const NAMES = Array.from({ length: 40 }, (_, i) => `p${i}`);
 

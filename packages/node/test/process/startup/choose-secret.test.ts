@@ -12,8 +12,8 @@ import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { clusterSecrets } from '../../../src/common/cluster-secret.js';
-import { chooseSecrets } from '../../../src/process/startup/choose-secret.js';
+import { clusterSecrets } from '../../../src/common/cluster-secret.ts';
+import { chooseSecrets } from '../../../src/process/startup/choose-secret.ts';
 
 const RANDOM = Buffer.from('8091b89990a1b5bc8baab4808681868abca492adbab2998db793a2bf8ab59da0', 'hex');
 const REPLACED = '\ufffd'.repeat(RANDOM.length);

@@ -1,11 +1,11 @@
 import { MendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { neverThrowing } from '../../../src/common/log.js';
+import { neverThrowing } from '../../../src/common/log.ts';
 import {
   forwardedLog,
   LINES_IN_FLIGHT_MAX,
   type LogLine,
-} from '../../../src/process/worker/forwarded-log.js';
+} from '../../../src/process/worker/forwarded-log.ts';
 
 test('worker log: lines beyond the limit are dropped and counted, and errors keep their code', async () => {
   const lines: LogLine[] = [];

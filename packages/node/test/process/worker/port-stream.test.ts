@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { PortStream, WINDOW_BYTES } from '../../../src/process/worker/port-stream.js';
+import { PortStream, WINDOW_BYTES } from '../../../src/process/worker/port-stream.ts';
 
 function pair(): [PortStream, PortStream] {
   const { port1, port2 } = new MessageChannel();

@@ -4,10 +4,10 @@
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
-import type { HeldCursor } from '../../../src/protocol/node-status.js';
-import { ChangedPartitions } from '../../../src/repair/anti-entropy/changed-partitions.js';
-import { partitionUpdates } from '../../../src/replica/partition-updates.js';
+import type { LmdbStore } from '../../../../storage/src/store/lmdb-store.ts';
+import type { HeldCursor } from '../../../src/protocol/node-status.ts';
+import { ChangedPartitions } from '../../../src/repair/anti-entropy/changed-partitions.ts';
+import { partitionUpdates } from '../../../src/replica/partition-updates.ts';
 
 test('changed partitions: returns only changes, and everything for a cursor from an earlier start', async () => {
   await using opened = new TestStore();

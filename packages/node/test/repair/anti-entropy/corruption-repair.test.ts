@@ -2,7 +2,7 @@
 import { damagedBlocks, type Store } from '@mendlog/core';
 import { version } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.js';
+import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.ts';
 
 test.each([
   { trimmedTo: 0, lost: 2 },

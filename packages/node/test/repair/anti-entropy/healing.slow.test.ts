@@ -5,7 +5,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, draftsOf, frame, groupOf } from '@mendlog/test-support/records';
 import { describe, expect, test } from 'vitest';
-import { memoryStoreOptions } from '../../support/memory-store-options.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.ts';
 
 type Job = Jobs['jobs'][number];
 

@@ -9,7 +9,7 @@ import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { describe, expect, test } from 'vitest';
-import { memoryStoreOptions } from '../../support/memory-store-options.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.ts';
 
 type Job = Jobs['jobs'][number];
 

@@ -1,8 +1,8 @@
 // How a repair job compares a partition with one peer after another ("visits"), without a slow peer delaying the
 // others.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { PeerVisits } from '../../../src/repair/anti-entropy/peer-visits.js';
-import { fakedRuntime } from '../../support/record-copier.js';
+import { PeerVisits } from '../../../src/repair/anti-entropy/peer-visits.ts';
+import { fakedRuntime } from '../../support/record-copier.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -6,9 +6,9 @@ import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { runSession } from '../../../src/repair/anti-entropy/run-session.js';
-import type { RepairPeers } from '../../../src/repair/anti-entropy/session-peers.js';
-import { copierOf } from '../../support/record-copier.js';
+import { runSession } from '../../../src/repair/anti-entropy/run-session.ts';
+import type { RepairPeers } from '../../../src/repair/anti-entropy/session-peers.ts';
+import { copierOf } from '../../support/record-copier.ts';
 
 const RECORDS = 2000;
 /** In eight segments. */

@@ -5,10 +5,10 @@ import { bytesOfGroups, partitionFrames, replicaSummary } from '@mendlog/core/re
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { PeerConnection } from '../../../src/peers/peers.js';
-import type { Offer } from '../../../src/protocol/peer-calls/repair-calls.js';
-import { serveRange, streamRanges } from '../../../src/repair/anti-entropy/range-streaming.js';
-import { copierOf, fakedRuntime as runtime } from '../../support/record-copier.js';
+import type { PeerConnection } from '../../../src/peers/peers.ts';
+import type { Offer } from '../../../src/protocol/peer-calls/repair-calls.ts';
+import { serveRange, streamRanges } from '../../../src/repair/anti-entropy/range-streaming.ts';
+import { copierOf, fakedRuntime as runtime } from '../../support/record-copier.ts';
 
 const RECORDS = 4096;
 const GROUP = groupOf(

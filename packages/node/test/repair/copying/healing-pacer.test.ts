@@ -1,7 +1,7 @@
 // The healing pacer, which pauses repair work in proportion to the client calls that a node serves.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { HealingPacer } from '../../../src/repair/copying/healing-pacer.js';
+import { HealingPacer } from '../../../src/repair/copying/healing-pacer.ts';
 
 test.each([
   [1, 100],

@@ -9,9 +9,9 @@ import { counters, frame, groupOf, hintFor } from '@mendlog/test-support/records
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { silentLog } from '../../../src/common/log.js';
-import { HintedHandoff, type HintedHandoffOptions } from '../../../src/repair/hints/hinted-handoff.js';
-import { copierOf } from '../../support/record-copier.js';
+import { silentLog } from '../../../src/common/log.ts';
+import { HintedHandoff, type HintedHandoffOptions } from '../../../src/repair/hints/hinted-handoff.ts';
+import { copierOf } from '../../support/record-copier.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

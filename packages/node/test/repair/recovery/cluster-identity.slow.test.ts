@@ -11,7 +11,7 @@ import { filesOf } from '@mendlog/test-support/files-of';
 import { kernel } from '@mendlog/test-support/test-store';
 import { exportPartition, importPartition } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { clusterSecret } from '../../../src/common/cluster-secret.js';
+import { clusterSecret } from '../../../src/common/cluster-secret.ts';
 
 const append = (cluster: BareCluster, ...values: string[]) =>
   cluster.withClient((client) => client.partition('queue').appendAll(values));

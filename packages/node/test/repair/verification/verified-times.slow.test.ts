@@ -4,7 +4,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { steadyWrites } from '../../support/steady-writes.js';
+import { steadyWrites } from '../../support/steady-writes.ts';
 
 const BACKGROUND = { reconciliation: { intervalMs: 3_600_000 }, scrub: { pauseMs: 500 } };
 const ALL = { consistency: 'ALL' } as const;

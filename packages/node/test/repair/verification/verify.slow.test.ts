@@ -8,8 +8,8 @@ import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { expect, test } from 'vitest';
-import { memoryStoreOptions } from '../../support/memory-store-options.js';
-import { steadyWrites } from '../../support/steady-writes.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.ts';
+import { steadyWrites } from '../../support/steady-writes.ts';
 
 const earlier = await loadRelease(PREVIOUS_RELEASE);
 const QUICK = { writeTimeoutMs: 2000 };

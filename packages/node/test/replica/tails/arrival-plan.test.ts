@@ -3,8 +3,8 @@ import { frameCounter, packItems, type Store } from '@mendlog/core';
 import { frame } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { ArrivalPlan } from '../../../src/replica/tails/arrival-plan.js';
-import { ArrivalWatch } from '../../../src/replica/tails/arrival-watch.js';
+import { ArrivalPlan } from '../../../src/replica/tails/arrival-plan.ts';
+import { ArrivalWatch } from '../../../src/replica/tails/arrival-watch.ts';
 
 const MINE = [5, 1, 9, 3, 7];
 

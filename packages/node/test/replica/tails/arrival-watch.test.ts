@@ -4,7 +4,7 @@ import { MemoryStore, packItems } from '@mendlog/core';
 import { frame } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { ArrivalWatch } from '../../../src/replica/tails/arrival-watch.js';
+import { ArrivalWatch } from '../../../src/replica/tails/arrival-watch.ts';
 
 const LIMITS = { recordsMax: 2, bytesMax: 1_000_000 };
 

@@ -11,16 +11,16 @@ import {
   type KnownRecord,
   storedBytesOf,
   UNREADABLE,
-} from '../encoding/block-encoding.js';
-import { BROTLI_ENCODING } from '../encoding/brotli-encoding.js';
-import { checksumOf } from '../encoding/checksums.js';
-import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from '../encoding/column-encoding.js';
-import { plainView } from '../encoding/frames.js';
-import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
-import type { Files } from '../ports/files.js';
-import { type Block, IN_DATABASE, type Located, type StoredBlock } from './block.js';
-import type { BlockOwner } from './block-owner.js';
-import { segmentName } from './segment-files.js';
+} from '../encoding/block-encoding.ts';
+import { BROTLI_ENCODING } from '../encoding/brotli-encoding.ts';
+import { checksumOf } from '../encoding/checksums.ts';
+import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from '../encoding/column-encoding.ts';
+import { plainView } from '../encoding/frames.ts';
+import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.ts';
+import type { Files } from '../ports/files.ts';
+import { type Block, IN_DATABASE, type Located, type StoredBlock } from './block.ts';
+import type { BlockOwner } from './block-owner.ts';
+import { segmentName } from './segment-files.ts';
 
 /** Whether the caller wants many records of a block, or only a few or their hashes. */
 export type Access = 'scan' | 'point';

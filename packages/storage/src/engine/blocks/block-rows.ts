@@ -2,10 +2,10 @@
 
 import type { TimeWindow } from '@mendlog/core';
 import { NO_TIME } from '@mendlog/query';
-import { BYTES_FORMAT, NUMBER_KEYS, tupleFormat } from '../tables/row-format.js';
-import type { RowsFormat } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
-import { type Block, NONE_DEAD, RECORD_KINDS, type RecordKind, type Run, type StoredBlock } from './block.js';
+import { BYTES_FORMAT, NUMBER_KEYS, tupleFormat } from '../tables/row-format.ts';
+import type { RowsFormat } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
+import { type Block, NONE_DEAD, RECORD_KINDS, type RecordKind, type Run, type StoredBlock } from './block.ts';
 
 /**
  * Encodes a block's runs as four numbers each: position, counter, record count, and origin with kind. The first two are

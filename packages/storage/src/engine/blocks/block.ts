@@ -15,7 +15,7 @@ import {
   type TimeWindow,
   type Version,
 } from '@mendlog/core';
-import type { BlockFormat } from '../encoding/block-encoding.js';
+import type { BlockFormat } from '../encoding/block-encoding.ts';
 
 export const RECORD_KINDS = ['plain', 'append', 'put', 'tombstone'] as const;
 export type RecordKind = (typeof RECORD_KINDS)[number];

@@ -1,16 +1,16 @@
 /** Tracks where each block's contents are (memtable, database or segment file), and which blocks need compaction. */
 
-import { type BlockContents, storedBytesOf } from '../encoding/block-encoding.js';
-import { type Frames, joinFrames } from '../encoding/frames.js';
-import { RAW_ENCODING } from '../encoding/raw-encoding.js';
-import { SUMMARY_RULES } from '../encoding/token-filter.js';
-import type { Files } from '../ports/files.js';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
-import { type Block, countersOf, IN_DATABASE, isMostlyDead, type StoredBlock } from './block.js';
-import type { BlockOwner } from './block-owner.js';
-import { type Access, BlockReader } from './block-reader.js';
-import { Memtable } from './memtable.js';
-import { SegmentFiles } from './segment-files.js';
+import { type BlockContents, storedBytesOf } from '../encoding/block-encoding.ts';
+import { type Frames, joinFrames } from '../encoding/frames.ts';
+import { RAW_ENCODING } from '../encoding/raw-encoding.ts';
+import { SUMMARY_RULES } from '../encoding/token-filter.ts';
+import type { Files } from '../ports/files.ts';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
+import { type Block, countersOf, IN_DATABASE, isMostlyDead, type StoredBlock } from './block.ts';
+import type { BlockOwner } from './block-owner.ts';
+import { type Access, BlockReader } from './block-reader.ts';
+import { Memtable } from './memtable.ts';
+import { SegmentFiles } from './segment-files.ts';
 
 /** A partition's small blocks are merged when it has this many in a row. */
 const SMALL_BLOCKS_MAX = 8;

@@ -1,13 +1,13 @@
 /** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
 
 import { frameTimeAt, itemAt, itemStart } from '@mendlog/core';
-import { lowerBound } from '../../bytes/lower-bound.js';
-import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.js';
-import { isWorthCompressing } from '../encoding/compress-blocks.js';
-import { type FrameSlice, type HashedFrames, joinFrames, sliceBytes, tagAt } from '../encoding/frames.js';
-import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
-import { addRun, addWriteTime, type Block, emptyBlock, partOfRun, type Run } from './block.js';
-import type { BlockOwner } from './block-owner.js';
+import { lowerBound } from '../../bytes/lower-bound.ts';
+import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.ts';
+import { isWorthCompressing } from '../encoding/compress-blocks.ts';
+import { type FrameSlice, type HashedFrames, joinFrames, sliceBytes, tagAt } from '../encoding/frames.ts';
+import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.ts';
+import { addRun, addWriteTime, type Block, emptyBlock, partOfRun, type Run } from './block.ts';
+import type { BlockOwner } from './block-owner.ts';
 
 /**
  * The record count at which an uncompressed block ends, which limits the size of its database row if records are tiny.

@@ -9,7 +9,7 @@
  */
 
 import type { ArrivalCursor } from '@mendlog/core';
-import type { Frames } from '../encoding/frames.js';
+import type { Frames } from '../encoding/frames.ts';
 
 export const ORDINALS = 512;
 const ARRIVAL_BYTES_MAX = 32 * 1024;

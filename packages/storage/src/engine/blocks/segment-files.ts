@@ -4,8 +4,8 @@
  * outdated (check-files.ts).
  */
 
-import { storedBytesOf } from '../encoding/block-encoding.js';
-import type { StoredBlock } from './block.js';
+import { storedBytesOf } from '../encoding/block-encoding.ts';
+import type { StoredBlock } from './block.ts';
 
 export interface SegmentFile<Owner> {
   readonly number: number;

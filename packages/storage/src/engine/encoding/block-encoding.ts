@@ -1,7 +1,7 @@
 /** The interface between the engine and the encodings of its blocks. */
 
-import type { EventTimes } from './event-times.js';
-import type { Frames } from './frames.js';
+import type { EventTimes } from './event-times.ts';
+import type { Frames } from './frames.ts';
 
 /** The records of a block, by their index in it. Results are views, which must not be changed. */
 export interface BlockContents {

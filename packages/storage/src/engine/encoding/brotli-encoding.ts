@@ -9,10 +9,10 @@
  */
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { itemAt } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.js';
-import type { BlockEncoding, BlockSize } from './block-encoding.js';
-import { type Frames, joinFrames } from './frames.js';
-import { joinHeaders, splitBytesMax, splitHeaders } from './header-prediction.js';
+import { viewOf } from '../../bytes/view-of.ts';
+import type { BlockEncoding, BlockSize } from './block-encoding.ts';
+import { type Frames, joinFrames } from './frames.ts';
+import { joinHeaders, splitBytesMax, splitHeaders } from './header-prediction.ts';
 
 const PARAMS = { [constants.BROTLI_PARAM_QUALITY]: 3, [constants.BROTLI_PARAM_LGWIN]: 17 };
 const COUNT_BYTES = 2;

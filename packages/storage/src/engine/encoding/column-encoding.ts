@@ -1,7 +1,7 @@
 import { DIGEST_LAYOUT, itemAt } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { type BlockContents, type BlockEncoding, type BlockSize, UNREADABLE } from './block-encoding.js';
-import type { Frames } from './frames.js';
+import { type BlockContents, type BlockEncoding, type BlockSize, UNREADABLE } from './block-encoding.ts';
+import type { Frames } from './frames.ts';
 
 const matcher = loadMatcher();
 

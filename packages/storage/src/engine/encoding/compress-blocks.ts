@@ -2,14 +2,14 @@
 import { crc32 } from 'node:zlib';
 import { frameAppendKeyAt, frameHasKey } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { distinctBytes } from '../../bytes/distinct-bytes.js';
-import type { EncodedBlock } from './block-encoding.js';
-import { BROTLI_ENCODING, encodeBrotli } from './brotli-encoding.js';
-import { checksumOf } from './checksums.js';
-import { COLUMN_ENCODING } from './column-encoding.js';
-import { packEventTimes } from './event-times.js';
-import { type Frames, joinFrames } from './frames.js';
-import { buildFilter, SUMMARY_RULES } from './token-filter.js';
+import { distinctBytes } from '../../bytes/distinct-bytes.ts';
+import type { EncodedBlock } from './block-encoding.ts';
+import { BROTLI_ENCODING, encodeBrotli } from './brotli-encoding.ts';
+import { checksumOf } from './checksums.ts';
+import { COLUMN_ENCODING } from './column-encoding.ts';
+import { packEventTimes } from './event-times.ts';
+import { type Frames, joinFrames } from './frames.ts';
+import { buildFilter, SUMMARY_RULES } from './token-filter.ts';
 
 /**
  * The mean record size above which a block stays uncompressed. Listing the record hashes of a compressed block has to

@@ -4,7 +4,7 @@
  */
 import type { DetectedTimes, TimeWindow } from '@mendlog/core';
 import { joinTimes, NO_TIME } from '@mendlog/query';
-import { SUMMARY_RULES } from './token-filter.js';
+import { SUMMARY_RULES } from './token-filter.ts';
 
 export interface EventTimes {
   /** The value of SUMMARY_RULES when the times were extracted. */

@@ -6,9 +6,9 @@
 import { brotliDecompressSync } from 'node:zlib';
 import { codeOf, FRAME_HEADER_BYTES } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/query/matcher';
-import { checkFrames, type Frames } from './frames.js';
-import { joinHeadersOfAnySize } from './header-prediction.js';
-import { directoryBytes, RAW_ENCODING } from './raw-encoding.js';
+import { checkFrames, type Frames } from './frames.ts';
+import { joinHeadersOfAnySize } from './header-prediction.ts';
+import { directoryBytes, RAW_ENCODING } from './raw-encoding.ts';
 
 interface Found {
   readonly frames: Frames | undefined;

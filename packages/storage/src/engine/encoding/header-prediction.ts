@@ -16,8 +16,8 @@ import {
   frameAppendKeyAt,
   MendlogError,
 } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.js';
-import { type Frames, uninitialized } from './frames.js';
+import { viewOf } from '../../bytes/view-of.ts';
+import { type Frames, uninitialized } from './frames.ts';
 
 const KEY_AT = FRAME_HEADER_BYTES + 1;
 const APPEND_HEADER_BYTES = KEY_AT + APPEND_KEY_BYTES;

@@ -9,10 +9,10 @@
 
 import { crc32 } from 'node:zlib';
 import { compareTags, itemAt, itemStart, TAG_BYTES } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.js';
-import { type BlockContents, type BlockEncoding, type EncodedBlock, UNREADABLE } from './block-encoding.js';
-import { checksumOf } from './checksums.js';
-import { type FrameSlice, joinEnds, joinFrames, joinTags, sliceView, tagAt, totalBytes } from './frames.js';
+import { viewOf } from '../../bytes/view-of.ts';
+import { type BlockContents, type BlockEncoding, type EncodedBlock, UNREADABLE } from './block-encoding.ts';
+import { checksumOf } from './checksums.ts';
+import { type FrameSlice, joinEnds, joinFrames, joinTags, sliceView, tagAt, totalBytes } from './frames.ts';
 
 const CRC_BYTES = 4;
 const SLICES_MAX = 4;

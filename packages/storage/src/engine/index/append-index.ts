@@ -15,9 +15,9 @@ import {
   VERSION_LOWEST,
   type Version,
 } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { Rows } from '../tables/rows.js';
-import type { Tables } from '../tables/tables.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { Rows } from '../tables/rows.ts';
+import type { Tables } from '../tables/tables.ts';
 import {
   BUCKET_BYTES,
   BUCKET_ROWS,
@@ -30,7 +30,7 @@ import {
   SUFFIX_AT,
   sharesKey,
   suffixOf,
-} from './key-runs.js';
+} from './key-runs.ts';
 
 export interface TrimmedKeys {
   /** The number of trimmed records' keys that the index still holds. */

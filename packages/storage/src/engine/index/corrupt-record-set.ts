@@ -4,7 +4,7 @@
  * record that is received again is rewritten.
  */
 import type { DamagedBlock } from '@mendlog/core';
-import type { Block, Located } from '../blocks/block.js';
+import type { Block, Located } from '../blocks/block.ts';
 
 type Place = Pick<Located, 'block' | 'place'>;
 

@@ -5,11 +5,11 @@
  */
 
 import { DIGEST_LAYOUT, type IndexRange, type TimeWindow } from '@mendlog/core';
-import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.js';
-import { Rows, type RowsFormat } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
-import type { Tables } from '../tables/tables.js';
-import { addSum, type DigestSum, emptySum, SUM_RECORDS, unboxedSum } from './digest-sum.js';
+import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.ts';
+import { Rows, type RowsFormat } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
+import type { Tables } from '../tables/tables.ts';
+import { addSum, type DigestSum, emptySum, SUM_RECORDS, unboxedSum } from './digest-sum.ts';
 
 export interface SpanRow {
   readonly sum: DigestSum;

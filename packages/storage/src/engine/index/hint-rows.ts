@@ -4,11 +4,11 @@
  */
 
 import type { StoredHintBatch } from '@mendlog/core';
-import { CONTENT_ROWS } from '../blocks/block-rows.js';
-import { checksumOf } from '../encoding/checksums.js';
-import { Rows } from '../tables/rows.js';
-import type { Tables } from '../tables/tables.js';
-import { namedRows, rowName } from './metadata.js';
+import { CONTENT_ROWS } from '../blocks/block-rows.ts';
+import { checksumOf } from '../encoding/checksums.ts';
+import { Rows } from '../tables/rows.ts';
+import type { Tables } from '../tables/tables.ts';
+import { namedRows, rowName } from './metadata.ts';
 
 interface HintRow {
   readonly hint: StoredHintBatch;

@@ -6,10 +6,10 @@
  */
 
 import { APPEND_KEY_BYTES, type IndexRange, type KeyClaim, type Version } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { TEXT_KEYS, tupleFormat } from '../tables/row-format.js';
-import type { RowsFormat } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { TEXT_KEYS, tupleFormat } from '../tables/row-format.ts';
+import type { RowsFormat } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
 
 export const BUCKET_BYTES = 7;
 export const SUFFIX_AT = BUCKET_BYTES + 1;

@@ -3,10 +3,10 @@
 import type { CorruptVersions } from '@mendlog/core';
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
-import { objectFormat, TEXT_KEYS } from '../tables/row-format.js';
-import { Rows } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
-import type { Tables } from '../tables/tables.js';
+import { objectFormat, TEXT_KEYS } from '../tables/row-format.ts';
+import { Rows } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
+import type { Tables } from '../tables/tables.ts';
 
 export const METADATA_SCOPES = {
   store: 0,

@@ -1,22 +1,22 @@
 /** A partition: its watermarks, its rows in each table, and what is known about its corruption. */
 
 import { type BlockExtent, type DigestKernel, type IndexRange, TAG_BYTES } from '@mendlog/core';
-import type { Block } from '../blocks/block.js';
-import type { BlockOwner } from '../blocks/block-owner.js';
-import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
-import type { Blocks } from '../blocks/blocks.js';
-import type { Frames } from '../encoding/frames.js';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
-import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.js';
-import { Rows, type RowsFormat } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
-import type { Tables } from '../tables/tables.js';
-import { AppendIndex, type TrimmedKeys } from './append-index.js';
-import { CorruptRecordSet } from './corrupt-record-set.js';
-import { type DigestSum, emptySum, unboxedSum } from './digest-sum.js';
-import { DigestTree } from './digest-tree.js';
-import { PutIndex } from './put-rows.js';
-import type { RunCache } from './run-cache.js';
+import type { Block } from '../blocks/block.ts';
+import type { BlockOwner } from '../blocks/block-owner.ts';
+import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.ts';
+import type { Blocks } from '../blocks/blocks.ts';
+import type { Frames } from '../encoding/frames.ts';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
+import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.ts';
+import { Rows, type RowsFormat } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
+import type { Tables } from '../tables/tables.ts';
+import { AppendIndex, type TrimmedKeys } from './append-index.ts';
+import { CorruptRecordSet } from './corrupt-record-set.ts';
+import { type DigestSum, emptySum, unboxedSum } from './digest-sum.ts';
+import { DigestTree } from './digest-tree.ts';
+import { PutIndex } from './put-rows.ts';
+import type { RunCache } from './run-cache.ts';
 
 /** What a checkpoint stores about a partition. PartitionSummary describes the watermarks. */
 export interface PartitionRow {

@@ -4,12 +4,12 @@
  */
 
 import { frameKeyAt, readVersion, TAG_BYTES, VERSION_BYTES, type Version, writeVersion } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { TEXT_KEYS } from '../tables/row-format.js';
-import { Rows, type RowsFormat } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
-import type { Tables } from '../tables/tables.js';
-import type { RunCache } from './run-cache.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { TEXT_KEYS } from '../tables/row-format.ts';
+import { Rows, type RowsFormat } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
+import type { Tables } from '../tables/tables.ts';
+import type { RunCache } from './run-cache.ts';
 
 export interface PutRow extends Version {
   readonly tag: Uint8Array;

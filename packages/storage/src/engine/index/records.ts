@@ -12,12 +12,12 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import { findInBlock, type Located, liveRecords, positionOf } from '../blocks/block.js';
-import { type Access, POINT_READS_MAX } from '../blocks/block-reader.js';
-import { asFrames, uninitialized } from '../encoding/frames.js';
-import { type DigestSum, sumOfTags } from './digest-sum.js';
-import { overlapOf, segmentOf } from './digest-tree.js';
-import type { Partition } from './partition.js';
+import { findInBlock, type Located, liveRecords, positionOf } from '../blocks/block.ts';
+import { type Access, POINT_READS_MAX } from '../blocks/block-reader.ts';
+import { asFrames, uninitialized } from '../encoding/frames.ts';
+import { type DigestSum, sumOfTags } from './digest-sum.ts';
+import { overlapOf, segmentOf } from './digest-tree.ts';
+import type { Partition } from './partition.ts';
 
 export interface RecordHashes {
   readonly tags: Uint8Array;

@@ -3,7 +3,7 @@
  * drops the run around it. Nothing is stored on disk.
  */
 
-import { lowerBound } from '../../bytes/lower-bound.js';
+import { lowerBound } from '../../bytes/lower-bound.ts';
 
 /** Tombstones that follow one another in a partition's put index. */
 export interface KeyRun {

@@ -1,26 +1,26 @@
 /** The state of a store after its last command: the last checkpoint, and the changes since then. */
 
 import { type AppendClaim, type DigestKernel, packAppendClaims, unpackAppendClaims } from '@mendlog/core';
-import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
-import { Blocks } from '../blocks/blocks.js';
-import type { PositionCounter } from '../blocks/positions.js';
-import type { StoredRow } from '../ports/database.js';
-import type { Files } from '../ports/files.js';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
-import { objectFormat, scopeOf, TEXT_KEYS } from '../tables/row-format.js';
-import { Rows } from '../tables/rows.js';
-import { TABLES } from '../tables/schema.js';
-import type { FrozenRows, Tables } from '../tables/tables.js';
-import { HintRows } from './hint-rows.js';
-import { type Documents, METADATA_SCOPES, namedRows, openDocuments } from './metadata.js';
+import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.ts';
+import { Blocks } from '../blocks/blocks.ts';
+import type { PositionCounter } from '../blocks/positions.ts';
+import type { StoredRow } from '../ports/database.ts';
+import type { Files } from '../ports/files.ts';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
+import { objectFormat, scopeOf, TEXT_KEYS } from '../tables/row-format.ts';
+import { Rows } from '../tables/rows.ts';
+import { TABLES } from '../tables/schema.ts';
+import type { FrozenRows, Tables } from '../tables/tables.ts';
+import { HintRows } from './hint-rows.ts';
+import { type Documents, METADATA_SCOPES, namedRows, openDocuments } from './metadata.ts';
 import {
   emptyPartitionRow,
   PARTITION_ROWS,
   Partition,
   type PartitionContext,
   type PartitionRow,
-} from './partition.js';
-import { RunCache } from './run-cache.js';
+} from './partition.ts';
+import { RunCache } from './run-cache.ts';
 
 /** The database's copy of these fields of meta.json, which shows that the two belong to the same store. */
 export interface StoreIdentity {

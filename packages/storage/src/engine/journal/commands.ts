@@ -7,11 +7,11 @@
 
 import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
 import { LIMITS, MendlogError, mayKeep, type PartitionSummary } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.js';
-import type { EncodedBlock } from '../encoding/block-encoding.js';
-import { cacheChecksums } from '../encoding/checksums.js';
-import { type Frames, uninitialized } from '../encoding/frames.js';
-import { tupleFormat } from '../tables/row-format.js';
+import { viewOf } from '../../bytes/view-of.ts';
+import type { EncodedBlock } from '../encoding/block-encoding.ts';
+import { cacheChecksums } from '../encoding/checksums.ts';
+import { type Frames, uninitialized } from '../encoding/frames.ts';
+import { tupleFormat } from '../tables/row-format.ts';
 
 /**
  * One partition's frames within a write. `to` is the index after the group's last frame. `adopting` is the purge

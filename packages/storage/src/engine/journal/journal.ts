@@ -4,11 +4,11 @@
  * metadata.
  */
 
-import { unknownOutcome } from '../../system/store-error.js';
-import { totalBytes } from '../encoding/frames.js';
-import type { Files } from '../ports/files.js';
-import { encodeCommit, type JournalLayout, wholePages, zeros } from './journal-format.js';
-import type { JournalFile, RecoveredJournal } from './recover-journal.js';
+import { unknownOutcome } from '../../system/store-error.ts';
+import { totalBytes } from '../encoding/frames.ts';
+import type { Files } from '../ports/files.ts';
+import { encodeCommit, type JournalLayout, wholePages, zeros } from './journal-format.ts';
+import type { JournalFile, RecoveredJournal } from './recover-journal.ts';
 
 interface JournalOptions extends JournalLayout {
   readonly files: Files;

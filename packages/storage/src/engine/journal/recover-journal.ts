@@ -1,13 +1,13 @@
 /** Reads the journal when the engine opens, and decides whether acknowledged commits are missing. */
 
-import type { Files } from '../ports/files.js';
+import type { Files } from '../ports/files.ts';
 import {
   type JournalCommit,
   type JournalLayout,
   journalTitle,
   type ScannedFile,
   scanJournal,
-} from './journal-format.js';
+} from './journal-format.ts';
 
 export const JOURNAL_FILES = ['journal-0', 'journal-1'] as const;
 

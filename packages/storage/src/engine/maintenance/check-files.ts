@@ -4,14 +4,14 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { type Block, livePlaces, liveRecords } from '../blocks/block.js';
-import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
-import { storedBytesOf, UNREADABLE } from '../encoding/block-encoding.js';
-import { allValues } from '../index/metadata.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, frameOf } from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
-import type { Files } from '../ports/files.js';
+import { type Block, livePlaces, liveRecords } from '../blocks/block.ts';
+import { type SegmentFile, segmentName } from '../blocks/segment-files.ts';
+import { storedBytesOf, UNREADABLE } from '../encoding/block-encoding.ts';
+import { allValues } from '../index/metadata.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, frameOf } from '../index/records.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { Files } from '../ports/files.ts';
 
 /** Marks the records that are still corrupt in the blocks that were damaged before a restart. */
 export function markRemembered({ documents, partitions }: StoreState): void {

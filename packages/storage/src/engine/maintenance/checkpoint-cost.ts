@@ -1,11 +1,11 @@
 /** Estimates the disk space that changed rows take in a checkpoint. A row of 50 bytes can cost whole pages. */
 
 import { frameAppendKeyAt, frameHasKey, frameKeyAt } from '@mendlog/core';
-import type { Frames } from '../encoding/frames.js';
-import { BUCKET_BYTES } from '../index/key-runs.js';
-import type { DecodedCommand } from '../journal/commands.js';
-import type { PageUse } from '../ports/database.js';
-import type { RowLoad } from '../tables/tables.js';
+import type { Frames } from '../encoding/frames.ts';
+import { BUCKET_BYTES } from '../index/key-runs.ts';
+import type { DecodedCommand } from '../journal/commands.ts';
+import type { PageUse } from '../ports/database.ts';
+import type { RowLoad } from '../tables/tables.ts';
 
 /** The pages that a changed row costs: its leaf, and a share of the branches above. */
 const PAGES_PER_ROW = 2;

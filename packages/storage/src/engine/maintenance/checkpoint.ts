@@ -7,21 +7,21 @@
  */
 
 import { codeOf } from '@mendlog/core';
-import { IN_DATABASE, type StoredBlock, storedAt } from '../blocks/block.js';
-import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
-import { storedBytesOf } from '../encoding/block-encoding.js';
-import { totalBytes } from '../encoding/frames.js';
-import type { Partition } from '../index/partition.js';
-import type { StoreState } from '../index/store-state.js';
-import type { Journal } from '../journal/journal.js';
-import type { RowChange } from '../ports/database.js';
-import type { Files } from '../ports/files.js';
-import type { FrozenRows } from '../tables/tables.js';
-import { growthOf } from './checkpoint-cost.js';
-import type { DiskReserve } from './disk-reserve.js';
-import { type EncodeOptions, encodeBlocks, unwrittenBlocks } from './encode-blocks.js';
-import { type EncodedPending, type PendingBlock, placeBlocks } from './place-blocks.js';
-import { withTrimmedKeysFirst } from './trimmed-keys.js';
+import { IN_DATABASE, type StoredBlock, storedAt } from '../blocks/block.ts';
+import { type SegmentFile, segmentName } from '../blocks/segment-files.ts';
+import { storedBytesOf } from '../encoding/block-encoding.ts';
+import { totalBytes } from '../encoding/frames.ts';
+import type { Partition } from '../index/partition.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { RowChange } from '../ports/database.ts';
+import type { Files } from '../ports/files.ts';
+import type { FrozenRows } from '../tables/tables.ts';
+import { growthOf } from './checkpoint-cost.ts';
+import type { DiskReserve } from './disk-reserve.ts';
+import { type EncodeOptions, encodeBlocks, unwrittenBlocks } from './encode-blocks.ts';
+import { type EncodedPending, type PendingBlock, placeBlocks } from './place-blocks.ts';
+import { withTrimmedKeysFirst } from './trimmed-keys.ts';
 
 export interface CheckpointOptions extends EncodeOptions {
   readonly files: Files;

@@ -2,12 +2,12 @@
 
 import { crc32 } from 'node:zlib';
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
-import type { DiskWatch } from '../../system/disk-watch.js';
-import type { SegmentFile } from '../blocks/segment-files.js';
-import type { Partition } from '../index/partition.js';
-import { type CheckpointOptions, writeCheckpoint } from './checkpoint.js';
-import { compressFullBlocks } from './encode-blocks.js';
-import { rewriteBlock } from './rewrite-blocks.js';
+import type { DiskWatch } from '../../system/disk-watch.ts';
+import type { SegmentFile } from '../blocks/segment-files.ts';
+import type { Partition } from '../index/partition.ts';
+import { type CheckpointOptions, writeCheckpoint } from './checkpoint.ts';
+import { compressFullBlocks } from './encode-blocks.ts';
+import { rewriteBlock } from './rewrite-blocks.ts';
 
 export interface CheckpointerOptions extends CheckpointOptions {
   readonly storeId: () => string;

@@ -1,10 +1,10 @@
 /** Removes trimmed records in the background, a step per commit. */
 
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { StoreState } from '../index/store-state.js';
-import type { Command } from '../journal/commands.js';
-import { cleanStep } from '../writes/trims.js';
-import type { Checkpointer } from './checkpointer.js';
+import type { StoreState } from '../index/store-state.ts';
+import type { Command } from '../journal/commands.ts';
+import { cleanStep } from '../writes/trims.ts';
+import type { Checkpointer } from './checkpointer.ts';
 
 interface CleanerOptions {
   readonly runtime: Runtime;

@@ -2,9 +2,9 @@
  * Copies a database in steps and in key order, which leaves the copy's pages full. The source may commit between steps.
  */
 
-import type { DatabaseFile, RowChange } from '../ports/database.js';
-import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
-import { corruptRowError } from '../tables/tables.js';
+import type { DatabaseFile, RowChange } from '../ports/database.ts';
+import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.ts';
+import { corruptRowError } from '../tables/tables.ts';
 
 /** The most rows that one step copies, which limits how long it blocks the event loop. */
 const STEP_ROWS = 2048;

@@ -5,11 +5,11 @@
  */
 
 import { codeOf } from '@mendlog/core';
-import type { StoreState } from '../index/store-state.js';
-import { zeros } from '../journal/journal-format.js';
-import type { Files } from '../ports/files.js';
-import { NO_ROWS, type RowLoad } from '../tables/tables.js';
-import { growthOf, sumOfLoads } from './checkpoint-cost.js';
+import type { StoreState } from '../index/store-state.ts';
+import { zeros } from '../journal/journal-format.ts';
+import type { Files } from '../ports/files.ts';
+import { NO_ROWS, type RowLoad } from '../tables/tables.ts';
+import { growthOf, sumOfLoads } from './checkpoint-cost.ts';
 
 const PREFIX = 'reserve-';
 /**

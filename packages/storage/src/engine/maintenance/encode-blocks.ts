@@ -1,13 +1,13 @@
 /** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
 import { holdsUsedKeys, isInternalPartition } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
-import type { EncodedBlock } from '../encoding/block-encoding.js';
-import { compressAsRows, findEventTimes, isBinary, isWorthCompressing } from '../encoding/compress-blocks.js';
-import { type Frames, joinFrames, sliceView } from '../encoding/frames.js';
-import { encodeRaw } from '../encoding/raw-encoding.js';
-import type { Partition } from '../index/partition.js';
-import { type EncodedPending, inParts, type PendingBlock } from './place-blocks.js';
+import type { MemoryBlock, Memtable } from '../blocks/memtable.ts';
+import type { EncodedBlock } from '../encoding/block-encoding.ts';
+import { compressAsRows, findEventTimes, isBinary, isWorthCompressing } from '../encoding/compress-blocks.ts';
+import { type Frames, joinFrames, sliceView } from '../encoding/frames.ts';
+import { encodeRaw } from '../encoding/raw-encoding.ts';
+import type { Partition } from '../index/partition.ts';
+import { type EncodedPending, inParts, type PendingBlock } from './place-blocks.ts';
 
 export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
 

@@ -1,9 +1,9 @@
 /** Divides the blocks of a checkpoint among files. */
 
-import type { Block } from '../blocks/block.js';
-import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
-import type { Partition } from '../index/partition.js';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
+import type { Block } from '../blocks/block.ts';
+import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.ts';
+import type { Partition } from '../index/partition.ts';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
 
 export interface PendingBlock {
   readonly partition: Partition;

@@ -1,18 +1,18 @@
 /** Rebuilds the digests and key indexes from the blocks, before the journal is replayed. A crash starts it over. */
 
 import { compareVersions, packItems, type TimeWindow, type Version } from '@mendlog/core';
-import { type Block, type Located, liveRecords, versionOf } from '../blocks/block.js';
-import type { HashedFrames } from '../encoding/frames.js';
-import { higherKey } from '../index/append-index.js';
-import { segmentOf } from '../index/digest-tree.js';
-import type { KeyBucket } from '../index/key-runs.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, hashesOf, sumOfHashes } from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
-import { TABLES, type TableSchema } from '../tables/schema.js';
-import { indexRun, linkBlock } from '../writes/add-records.js';
-import { FrameRuns } from '../writes/frame-runs.js';
-import { markRemoved } from '../writes/remove-records.js';
+import { type Block, type Located, liveRecords, versionOf } from '../blocks/block.ts';
+import type { HashedFrames } from '../encoding/frames.ts';
+import { higherKey } from '../index/append-index.ts';
+import { segmentOf } from '../index/digest-tree.ts';
+import type { KeyBucket } from '../index/key-runs.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, hashesOf, sumOfHashes } from '../index/records.ts';
+import type { StoreState } from '../index/store-state.ts';
+import { TABLES, type TableSchema } from '../tables/schema.ts';
+import { indexRun, linkBlock } from '../writes/add-records.ts';
+import { FrameRuns } from '../writes/frame-runs.ts';
+import { markRemoved } from '../writes/remove-records.ts';
 
 /** The time range for a corrupt record whose write time is unknown, so that every read by time includes it. */
 const ANY_TIME: TimeWindow = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };

@@ -4,16 +4,16 @@
  */
 
 import { packItems } from '@mendlog/core';
-import { type Block, type Located, liveRecords, partOfRun } from '../blocks/block.js';
-import { BLOCK_RECORDS_MAX, COMPRESSED_RECORDS_MAX } from '../blocks/memtable.js';
-import { storedBytesOf } from '../encoding/block-encoding.js';
-import { joinEventTimes } from '../encoding/event-times.js';
-import { totalBytes } from '../encoding/frames.js';
-import { segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import type { StoreState } from '../index/store-state.js';
-import { linkBlock } from '../writes/add-records.js';
-import { removeBlock } from '../writes/remove-records.js';
+import { type Block, type Located, liveRecords, partOfRun } from '../blocks/block.ts';
+import { BLOCK_RECORDS_MAX, COMPRESSED_RECORDS_MAX } from '../blocks/memtable.ts';
+import { storedBytesOf } from '../encoding/block-encoding.ts';
+import { joinEventTimes } from '../encoding/event-times.ts';
+import { totalBytes } from '../encoding/frames.ts';
+import { segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import type { StoreState } from '../index/store-state.ts';
+import { linkBlock } from '../writes/add-records.ts';
+import { removeBlock } from '../writes/remove-records.ts';
 
 const MERGED_MAX = 16;
 

@@ -1,16 +1,16 @@
 /** Verifies everything on disk in small steps: every row, then every block and the digests of its records. */
 
 import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core';
-import { type Block, hasPutKey, type Located, liveRecords, versionOf } from '../blocks/block.js';
-import { addSum, type DigestSum } from '../index/digest-sum.js';
-import { segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { keyNameOf } from '../index/put-rows.js';
-import { frameOf, recordsOfSegment } from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
-import type { Database } from '../ports/database.js';
-import { isIntactRow, TABLES, type TableSchema } from '../tables/schema.js';
-import { recount } from '../writes/recount.js';
+import { type Block, hasPutKey, type Located, liveRecords, versionOf } from '../blocks/block.ts';
+import { addSum, type DigestSum } from '../index/digest-sum.ts';
+import { segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { keyNameOf } from '../index/put-rows.ts';
+import { frameOf, recordsOfSegment } from '../index/records.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { Database } from '../ports/database.ts';
+import { isIntactRow, TABLES, type TableSchema } from '../tables/schema.ts';
+import { recount } from '../writes/recount.ts';
 
 const STEP_ROWS = 1024;
 /** The cursor before the first block. */

@@ -17,10 +17,10 @@ import type {
   PageUse,
   RowChange,
   StoredRow,
-} from '../ports/database.js';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
-import { DatabaseCopy } from './database-copy.js';
-import { missingBytes, ShrinkPolicy } from './shrink-policy.js';
+} from '../ports/database.ts';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
+import { DatabaseCopy } from './database-copy.ts';
+import { missingBytes, ShrinkPolicy } from './shrink-policy.ts';
 
 interface ShrinkingOptions {
   readonly runtime: Runtime;

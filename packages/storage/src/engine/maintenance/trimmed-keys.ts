@@ -5,12 +5,12 @@
  * removes the records whether or not it finds their keys.
  */
 
-import { PUT_ROWS } from '../index/put-rows.js';
-import type { StoreState } from '../index/store-state.js';
-import type { RowChange } from '../ports/database.js';
-import { scopeOf } from '../tables/row-format.js';
-import { rowsFitting } from './checkpoint-cost.js';
-import { inParts } from './place-blocks.js';
+import { PUT_ROWS } from '../index/put-rows.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { RowChange } from '../ports/database.ts';
+import { scopeOf } from '../tables/row-format.ts';
+import { rowsFitting } from './checkpoint-cost.ts';
+import { inParts } from './place-blocks.ts';
 
 /** Divides the changes of a checkpoint into commits. Only the last one has to be atomic. */
 export function withTrimmedKeysFirst(state: StoreState, changes: readonly RowChange[]): RowChange[][] {

@@ -10,12 +10,12 @@
  */
 import { MendlogError, type WipeProgress } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { segmentName } from '../blocks/segment-files.js';
-import type { Partition } from '../index/partition.js';
-import type { StoreState } from '../index/store-state.js';
-import type { Journal } from '../journal/journal.js';
-import type { Files } from '../ports/files.js';
-import type { Checkpointer } from './checkpointer.js';
+import { segmentName } from '../blocks/segment-files.ts';
+import type { Partition } from '../index/partition.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { Files } from '../ports/files.ts';
+import type { Checkpointer } from './checkpointer.ts';
 
 interface WipeParts {
   readonly runtime: Runtime;

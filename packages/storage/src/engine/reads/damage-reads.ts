@@ -1,10 +1,10 @@
 /** Describes the corrupt records of a store from its block rows alone. */
 
 import type { CorruptVersions, DamagedBlock, Version } from '@mendlog/core';
-import { liveRecords, versionOf } from '../blocks/block.js';
-import { type BlockMarks, isMarked } from '../index/corrupt-record-set.js';
-import type { Partition } from '../index/partition.js';
-import type { StoreState } from '../index/store-state.js';
+import { liveRecords, versionOf } from '../blocks/block.ts';
+import { type BlockMarks, isMarked } from '../index/corrupt-record-set.ts';
+import type { Partition } from '../index/partition.ts';
+import type { StoreState } from '../index/store-state.ts';
 
 const LISTED_MAX = 4096;
 

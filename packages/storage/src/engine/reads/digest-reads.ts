@@ -13,12 +13,12 @@ import {
   type TimeWindow,
   tooManyRows,
 } from '@mendlog/core';
-import { mayBeWrittenIn } from '../blocks/block.js';
-import { addSum, type DigestSum, digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
-import { overlapOf, rowsWithin, type SpanRow } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { frameOf, recordsOfSegment } from '../index/records.js';
-import type { Rows } from '../tables/rows.js';
+import { mayBeWrittenIn } from '../blocks/block.ts';
+import { addSum, type DigestSum, digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
+import { overlapOf, rowsWithin, type SpanRow } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { frameOf, recordsOfSegment } from '../index/records.ts';
+import type { Rows } from '../tables/rows.ts';
 
 export function digestRows(
   { digests, row }: Partition,

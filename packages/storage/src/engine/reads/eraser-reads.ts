@@ -11,10 +11,10 @@ import {
   rowIndexOf,
   segmentCounters,
 } from '@mendlog/core';
-import { overlapOf, rowsWithin, type SegmentRow } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { frameOf, recordsOfSegment } from '../index/records.js';
-import { countersOfRow } from './digest-reads.js';
+import { overlapOf, rowsWithin, type SegmentRow } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { frameOf, recordsOfSegment } from '../index/records.ts';
+import { countersOfRow } from './digest-reads.ts';
 
 interface EraserCache {
   /** The digests of the spans that have no eraser. */

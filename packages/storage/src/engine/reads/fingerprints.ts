@@ -1,8 +1,8 @@
 /** Partition fingerprints, taken from the root digests. */
 
 import type { FingerprintSource } from '@mendlog/core';
-import { add48, RecentFingerprints, watermarkHash } from '../../formats/fingerprint.js';
-import type { Partition } from '../index/partition.js';
+import { add48, RecentFingerprints, watermarkHash } from '../../formats/fingerprint.ts';
+import type { Partition } from '../index/partition.ts';
 
 export class RootFingerprints implements FingerprintSource {
   readonly #partitions: () => ReadonlyMap<string, Partition>;

@@ -1,10 +1,10 @@
 /** Reads by key. */
 
 import { type KeyState, PUT_NAMESPACE, type RecordKey, TAG_BYTES } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { versionOf } from '../blocks/block.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../index/records.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { versionOf } from '../blocks/block.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../index/records.ts';
 
 export interface KeyRead {
   readonly state: KeyState;

@@ -15,13 +15,13 @@ import {
   type RecordKey,
   RUN_BITS,
 } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { lowerBound } from '../../bytes/lower-bound.js';
-import { higherKey } from '../index/append-index.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord } from '../index/records.js';
-import type { KeyRun } from '../index/run-cache.js';
-import { recordKeyOf } from './key-reads.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { lowerBound } from '../../bytes/lower-bound.ts';
+import { higherKey } from '../index/append-index.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord } from '../index/records.ts';
+import type { KeyRun } from '../index/run-cache.ts';
+import { recordKeyOf } from './key-reads.ts';
 
 /** The keys from `from` on for which `includes` holds. */
 interface Interval {

@@ -4,10 +4,10 @@
  */
 
 import type { DamagedBlock } from '@mendlog/core';
-import { IN_DATABASE } from '../blocks/block.js';
-import { segmentName } from '../blocks/segment-files.js';
-import type { StoreState } from '../index/store-state.js';
-import type { Files } from '../ports/files.js';
+import { IN_DATABASE } from '../blocks/block.ts';
+import { segmentName } from '../blocks/segment-files.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { Files } from '../ports/files.ts';
 
 export class MissingFiles {
   /** Whether each file that was looked for is missing, by its number. Holds only files that still have blocks. */

@@ -4,12 +4,12 @@
  */
 
 import { decodeFrame, encodeFrame, formatVersion, type Placeholder, type Version } from '@mendlog/core';
-import { hasPutKey, type Located } from '../blocks/block.js';
-import { packEventTimes } from '../encoding/event-times.js';
-import { tagAt } from '../encoding/frames.js';
-import { segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, hashesOf, putKeysOf } from '../index/records.js';
+import { hasPutKey, type Located } from '../blocks/block.ts';
+import { packEventTimes } from '../encoding/event-times.ts';
+import { tagAt } from '../encoding/frames.ts';
+import { segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, hashesOf, putKeysOf } from '../index/records.ts';
 
 const NO_VALUE = new Uint8Array(0);
 

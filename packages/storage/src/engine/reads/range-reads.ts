@@ -13,12 +13,12 @@ import {
   type VersionRange,
   writeVersion,
 } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.js';
-import { findInBlock, type Located, positionOf, versionOf } from '../blocks/block.js';
-import { arrivalAt } from '../blocks/positions.js';
-import { copyFrame, uninitialized } from '../encoding/frames.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.js';
+import { viewOf } from '../../bytes/view-of.ts';
+import { findInBlock, type Located, positionOf, versionOf } from '../blocks/block.ts';
+import { arrivalAt } from '../blocks/positions.ts';
+import { copyFrame, uninitialized } from '../encoding/frames.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.ts';
 
 /** Up to this many records are read one by one, where the encoding allows it. */
 const POINT_RECORDS_MAX = 8;

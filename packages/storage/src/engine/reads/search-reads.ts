@@ -18,16 +18,16 @@ import {
   type TimeWindow,
 } from '@mendlog/core';
 import { ALL_TIME, isSameDigest, joinTimes, NO_TIME } from '@mendlog/query';
-import { type Block, countersOf, countPlaces, type Located, livePlaces } from '../blocks/block.js';
-import { unpackEventTimes } from '../encoding/event-times.js';
-import { joinFrames } from '../encoding/frames.js';
-import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
-import { SUM_RECORDS } from '../index/digest-sum.js';
-import { overlapOf, segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { frameOf, recordsOfSegment } from '../index/records.js';
-import { countersOfRow, digestRows } from './digest-reads.js';
-import { eventTimesOfLost } from './placeholders.js';
+import { type Block, countersOf, countPlaces, type Located, livePlaces } from '../blocks/block.ts';
+import { unpackEventTimes } from '../encoding/event-times.ts';
+import { joinFrames } from '../encoding/frames.ts';
+import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.ts';
+import { SUM_RECORDS } from '../index/digest-sum.ts';
+import { overlapOf, segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { frameOf, recordsOfSegment } from '../index/records.ts';
+import { countersOfRow, digestRows } from './digest-reads.ts';
+import { eventTimesOfLost } from './placeholders.ts';
 
 /** A range of consecutive digest segments in which every block has an up-to-date search summary. */
 interface Stretch {

@@ -14,19 +14,19 @@ import {
   segmentCounters,
 } from '@mendlog/core';
 import { z } from 'zod';
-import { type Block, countersOf, type Located, liveRecords } from '../blocks/block.js';
-import { type ArrivingFrames, type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
-import { BROTLI_ENCODING } from '../encoding/brotli-encoding.js';
-import { checksumOf } from '../encoding/checksums.js';
-import { COLUMN_ENCODING } from '../encoding/column-encoding.js';
-import { totalBytes } from '../encoding/frames.js';
-import { SUMMARY_RULES } from '../encoding/token-filter.js';
-import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
-import { overlapOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { frameOf } from '../index/records.js';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
-import { objectFormat } from '../tables/row-format.js';
+import { type Block, countersOf, type Located, liveRecords } from '../blocks/block.ts';
+import { type ArrivingFrames, type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.ts';
+import { BROTLI_ENCODING } from '../encoding/brotli-encoding.ts';
+import { checksumOf } from '../encoding/checksums.ts';
+import { COLUMN_ENCODING } from '../encoding/column-encoding.ts';
+import { totalBytes } from '../encoding/frames.ts';
+import { SUMMARY_RULES } from '../encoding/token-filter.ts';
+import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
+import { overlapOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { frameOf } from '../index/records.ts';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
+import { objectFormat } from '../tables/row-format.ts';
 
 export const SHIPMENT_FORMAT = `blocks ${COLUMN_ENCODING.version}.${SUMMARY_RULES}`;
 

@@ -13,13 +13,13 @@ import {
   type TailPage,
   type TailRange,
 } from '@mendlog/core';
-import { type Block, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
-import { cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.js';
-import { copyFrames } from '../encoding/frames.js';
-import { overlapOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, frameOf, markCorrupt } from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
+import { type Block, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.ts';
+import { cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.ts';
+import { copyFrames } from '../encoding/frames.ts';
+import { overlapOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, frameOf, markCorrupt } from '../index/records.ts';
+import type { StoreState } from '../index/store-state.ts';
 
 interface Arrival {
   readonly partition: Partition;

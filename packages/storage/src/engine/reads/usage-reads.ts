@@ -1,11 +1,11 @@
 /** Implements the lookups that retention rules need, from the index and without reading any block. See StoreUsage. */
 
 import { type IndexRange, rowIndexOf, type StoreUsage, segmentCounters } from '@mendlog/core';
-import { mayBeWrittenIn } from '../blocks/block.js';
-import { overlapOf, rowsWithin, segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, recordsOfSegment } from '../index/records.js';
-import { countersOfRow } from './digest-reads.js';
+import { mayBeWrittenIn } from '../blocks/block.ts';
+import { overlapOf, rowsWithin, segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, recordsOfSegment } from '../index/records.ts';
+import { countersOfRow } from './digest-reads.ts';
 
 /** The most index rows that one call examines. */
 const ROWS_MAX = 256;

@@ -4,16 +4,16 @@ import { rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
-import { Environment } from '../../lmdb/environment.js';
-import { openLmdb } from '../../lmdb/open-lmdb.js';
-import type { Table } from '../../lmdb/table.js';
-import { corruptionIn } from '../../lmdb/validate-file.js';
-import type { LmdbSchema, TableChecks } from '../../lmdb/validate-pages.js';
-import type { DiskWatch } from '../../system/disk-watch.js';
-import { diskError } from '../../system/store-error.js';
-import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from '../ports/database.js';
-import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
-import { SALVAGE_FOLDER, salvageTables } from './salvage-tables.js';
+import { Environment } from '../../lmdb/environment.ts';
+import { openLmdb } from '../../lmdb/open-lmdb.ts';
+import type { Table } from '../../lmdb/table.ts';
+import { corruptionIn } from '../../lmdb/validate-file.ts';
+import type { LmdbSchema, TableChecks } from '../../lmdb/validate-pages.ts';
+import type { DiskWatch } from '../../system/disk-watch.ts';
+import { diskError } from '../../system/store-error.ts';
+import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from '../ports/database.ts';
+import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.ts';
+import { SALVAGE_FOLDER, salvageTables } from './salvage-tables.ts';
 
 /** The name of the table whose one row is rewritten to test whether a failed disk accepts writes again. */
 const PROBE_TABLE = 'probe';

@@ -8,9 +8,9 @@
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RootDatabase } from 'lmdb';
-import { flushFile, flushFolder, renamePatiently } from '../../data-dir/durable-file.js';
-import { DamagedFile, unlessMalformed } from '../../lmdb/damaged-file.js';
-import { openLmdb } from '../../lmdb/open-lmdb.js';
+import { flushFile, flushFolder, renamePatiently } from '../../data-dir/durable-file.ts';
+import { DamagedFile, unlessMalformed } from '../../lmdb/damaged-file.ts';
+import { openLmdb } from '../../lmdb/open-lmdb.ts';
 import {
   checkPages,
   freePagesOf,
@@ -19,18 +19,18 @@ import {
   type Snapshot,
   type TableChecks,
   walkRemains,
-} from '../../lmdb/validate-pages.js';
-import { freeBytes } from '../../system/store-error.js';
-import { IN_DATABASE } from '../blocks/block.js';
-import { BLOCK_ROWS } from '../blocks/block-rows.js';
-import { segmentName } from '../blocks/segment-files.js';
-import { type StoreRow, storeRowIn } from '../index/store-state.js';
-import { continuesFrom } from '../journal/recover-journal.js';
-import { RESERVE_FILES } from '../maintenance/disk-reserve.js';
-import { JOURNAL_PAGE_BYTES } from '../settings/checkpoint-and-block-sizes.js';
-import { NUMBER_KEY_BYTES } from '../tables/row-format.js';
-import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from '../tables/schema.js';
-import { SystemFiles } from './system-files.js';
+} from '../../lmdb/validate-pages.ts';
+import { freeBytes } from '../../system/store-error.ts';
+import { IN_DATABASE } from '../blocks/block.ts';
+import { BLOCK_ROWS } from '../blocks/block-rows.ts';
+import { segmentName } from '../blocks/segment-files.ts';
+import { type StoreRow, storeRowIn } from '../index/store-state.ts';
+import { continuesFrom } from '../journal/recover-journal.ts';
+import { RESERVE_FILES } from '../maintenance/disk-reserve.ts';
+import { JOURNAL_PAGE_BYTES } from '../settings/checkpoint-and-block-sizes.ts';
+import { NUMBER_KEY_BYTES } from '../tables/row-format.ts';
+import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from '../tables/schema.ts';
+import { SystemFiles } from './system-files.ts';
 
 export const SALVAGE_FOLDER = 'salvaged';
 

@@ -14,12 +14,12 @@ import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { flushFolder, flushToDisk } from '../../data-dir/durable-file.js';
-import { callInPool, type FileCaller, fileThreads } from '../../system/file-threads.js';
-import { diskError, freeBytes } from '../../system/store-error.js';
-import { totalBytes } from '../encoding/frames.js';
-import { inParts } from '../maintenance/place-blocks.js';
-import type { Files } from '../ports/files.js';
+import { flushFolder, flushToDisk } from '../../data-dir/durable-file.ts';
+import { callInPool, type FileCaller, fileThreads } from '../../system/file-threads.ts';
+import { diskError, freeBytes } from '../../system/store-error.ts';
+import { totalBytes } from '../encoding/frames.ts';
+import { inParts } from '../maintenance/place-blocks.ts';
+import type { Files } from '../ports/files.ts';
 
 /**
  * Whether O_DSYNC makes a write durable. Windows has no O_DSYNC, and on macOS it may leave a write in the drive's

@@ -4,8 +4,8 @@
  */
 
 import { MendlogError } from '@mendlog/core';
-import type { Database, StoredRow } from '../ports/database.js';
-import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from './schema.js';
+import type { Database, StoredRow } from '../ports/database.ts';
+import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from './schema.ts';
 
 /**
  * Repairs the tables that have redundant copies, and returns the index tables that have to be rebuilt. Throws

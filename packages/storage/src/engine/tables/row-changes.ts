@@ -1,7 +1,7 @@
 /** Changed rows in memory. Keys are sorted only when a range is read. */
 
-import { lowerBound } from '../../bytes/lower-bound.js';
-import type { RowKey } from './row-format.js';
+import { lowerBound } from '../../bytes/lower-bound.ts';
+import type { RowKey } from './row-format.ts';
 
 /**
  * The number of recent keys above which they are merged into the sorted list. Merging in batches means that a range

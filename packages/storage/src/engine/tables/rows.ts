@@ -5,11 +5,11 @@
  *   get() --> changed --> frozen for the running checkpoint --> cached --> database
  */
 
-import type { RowChange } from '../ports/database.js';
-import { compareRowKeys, RowChanges } from './row-changes.js';
-import { type KeyFormat, type RowKey, scopeOf, type ValueFormat } from './row-format.js';
-import type { TableSchema } from './schema.js';
-import type { FrozenRows, Tables } from './tables.js';
+import type { RowChange } from '../ports/database.ts';
+import { compareRowKeys, RowChanges } from './row-changes.ts';
+import { type KeyFormat, type RowKey, scopeOf, type ValueFormat } from './row-format.ts';
+import type { TableSchema } from './schema.ts';
+import type { FrozenRows, Tables } from './tables.ts';
 
 export interface RowsFormat<Key extends RowKey, Value> {
   readonly table: TableSchema;

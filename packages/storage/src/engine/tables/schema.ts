@@ -6,9 +6,9 @@
  *   contents                         holds small blocks and hinted records, which have checksums of their own
  */
 
-import { RowChecksum } from '../../lmdb/row-checksum.js';
-import type { StoredRow } from '../ports/database.js';
-import { NUMBER_KEY_BYTES } from './row-format.js';
+import { RowChecksum } from '../../lmdb/row-checksum.ts';
+import type { StoredRow } from '../ports/database.ts';
+import { NUMBER_KEY_BYTES } from './row-format.ts';
 
 export interface TableSchema {
   /** The names of the database tables that each hold a copy of this table. */

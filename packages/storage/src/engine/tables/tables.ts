@@ -1,7 +1,7 @@
 /** What all tables share: the database, the budget of their caches, and the changes for the next checkpoint. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Database, RowChange } from '../ports/database.js';
+import type { Database, RowChange } from '../ports/database.ts';
 
 /** An immutable snapshot of changed rows, which a checkpoint can write while commands continue. */
 export interface FrozenRows {

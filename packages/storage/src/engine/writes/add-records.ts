@@ -1,9 +1,9 @@
-import { partOfRun } from '../blocks/block.js';
-import { sliceBytes, tagAt } from '../encoding/frames.js';
-import { sumOfTags } from '../index/digest-sum.js';
-import { type SegmentRow, segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import type { FrameRun } from './frame-runs.js';
+import { partOfRun } from '../blocks/block.ts';
+import { sliceBytes, tagAt } from '../encoding/frames.ts';
+import { sumOfTags } from '../index/digest-sum.ts';
+import { type SegmentRow, segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import type { FrameRun } from './frame-runs.ts';
 
 export function storeRun(partition: Partition, added: FrameRun): void {
   const { frames, run, to } = added;

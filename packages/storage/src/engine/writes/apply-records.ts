@@ -14,12 +14,12 @@ import {
   type RecordSource,
   rangeOfCounters,
 } from '@mendlog/core';
-import { type Located, positionOf, type Run } from '../blocks/block.js';
-import { takePositions } from '../blocks/positions.js';
-import { type HashedFrames, tagAt } from '../encoding/frames.js';
-import { segmentOf } from '../index/digest-tree.js';
-import { keyOfRun } from '../index/key-runs.js';
-import type { Partition } from '../index/partition.js';
+import { type Located, positionOf, type Run } from '../blocks/block.ts';
+import { takePositions } from '../blocks/positions.ts';
+import { type HashedFrames, tagAt } from '../encoding/frames.ts';
+import { segmentOf } from '../index/digest-tree.ts';
+import { keyOfRun } from '../index/key-runs.ts';
+import type { Partition } from '../index/partition.ts';
 import {
   findRecord,
   frameOf,
@@ -28,14 +28,14 @@ import {
   type RecordHashes,
   recordsOfSegment,
   recordsWithin,
-} from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
-import type { ApplyCommand, DecodedCommand } from '../journal/commands.js';
-import { storeRun } from './add-records.js';
-import { type FrameRun, FrameRuns } from './frame-runs.js';
-import { hasErasedRecord, removeKeylessVictim } from './keyless-erasers.js';
-import { recountStale } from './recount.js';
-import { markRemoved, removeKeys, removeRecords } from './remove-records.js';
+} from '../index/records.ts';
+import type { StoreState } from '../index/store-state.ts';
+import type { ApplyCommand, DecodedCommand } from '../journal/commands.ts';
+import { storeRun } from './add-records.ts';
+import { type FrameRun, FrameRuns } from './frame-runs.ts';
+import { hasErasedRecord, removeKeylessVictim } from './keyless-erasers.ts';
+import { recountStale } from './recount.ts';
+import { markRemoved, removeKeys, removeRecords } from './remove-records.ts';
 
 export interface Applied {
   readonly result: ApplyResult;

@@ -1,20 +1,20 @@
 /** Executes a journaled command, for the first time or in a replay. */
 
 import { KEY_BYTES, TAG_BYTES } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { ORDINALS } from '../blocks/positions.js';
-import { type HashedFrames, uninitialized } from '../encoding/frames.js';
-import { higherKey } from '../index/append-index.js';
-import { rowName } from '../index/metadata.js';
-import { findRecord } from '../index/records.js';
-import type { StoreRow, StoreState } from '../index/store-state.js';
-import type { Command, CommandGroup, DecodedCommand, StoreCounters } from '../journal/commands.js';
-import type { Rows } from '../tables/rows.js';
-import { type Applied, applyRecords } from './apply-records.js';
-import { purgePartition, raiseFence } from './purges.js';
-import { recountStale } from './recount.js';
-import { removeRecords } from './remove-records.js';
-import { adoptRetried, cleanStep, discardPartition, trimPartition } from './trims.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { ORDINALS } from '../blocks/positions.ts';
+import { type HashedFrames, uninitialized } from '../encoding/frames.ts';
+import { higherKey } from '../index/append-index.ts';
+import { rowName } from '../index/metadata.ts';
+import { findRecord } from '../index/records.ts';
+import type { StoreRow, StoreState } from '../index/store-state.ts';
+import type { Command, CommandGroup, DecodedCommand, StoreCounters } from '../journal/commands.ts';
+import type { Rows } from '../tables/rows.ts';
+import { type Applied, applyRecords } from './apply-records.ts';
+import { purgePartition, raiseFence } from './purges.ts';
+import { recountStale } from './recount.ts';
+import { removeRecords } from './remove-records.ts';
+import { adoptRetried, cleanStep, discardPartition, trimPartition } from './trims.ts';
 
 export interface HashedCommand extends DecodedCommand {
   readonly frames: HashedFrames;

@@ -12,10 +12,10 @@ import {
   readCounter,
   readVersion,
 } from '@mendlog/core';
-import { hasPutKey, kindOfFrame, type Run } from '../blocks/block.js';
-import { type FrameSlice, type HashedFrames, tagAt } from '../encoding/frames.js';
-import { BUCKET_BYTES, type KeyRun, SUFFIX_AT, SUFFIX_BYTES } from '../index/key-runs.js';
-import { keyNameOf } from '../index/put-rows.js';
+import { hasPutKey, kindOfFrame, type Run } from '../blocks/block.ts';
+import { type FrameSlice, type HashedFrames, tagAt } from '../encoding/frames.ts';
+import { BUCKET_BYTES, type KeyRun, SUFFIX_AT, SUFFIX_BYTES } from '../index/key-runs.ts';
+import { keyNameOf } from '../index/put-rows.ts';
 
 /**
  * Consecutive records with the same digest segment, append key prefix (bucket) and write time. A record with a put key

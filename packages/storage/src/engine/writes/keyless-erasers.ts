@@ -3,12 +3,12 @@
  * its key. A record with an append key needs none of this: its eraser takes over the key, as a later attempt would.
  */
 import { APPEND_KEY_BYTES, ERASER_ATTEMPT, itemAt, keylessVictimOf, versionKey } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import type { Run } from '../blocks/block.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord } from '../index/records.js';
-import type { FrameRun } from './frame-runs.js';
-import { markRemoved } from './remove-records.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import type { Run } from '../blocks/block.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord } from '../index/records.ts';
+import type { FrameRun } from './frame-runs.ts';
+import { markRemoved } from './remove-records.ts';
 
 /**
  * The boundary between append keys that encode a version, which sort before it, and generated keys, which sort after

@@ -1,10 +1,10 @@
 /** Fences and purges: see Store.fence() and Store.purge(). */
 
 import { segmentCounters } from '@mendlog/core';
-import { overlapOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { recordsOfSegment } from '../index/records.js';
-import { removeRecords } from './remove-records.js';
+import { overlapOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { recordsOfSegment } from '../index/records.ts';
+import { removeRecords } from './remove-records.ts';
 
 /** The cost of skipping a digest segment without tombstones, relative to the cost of purging one. */
 const PASSED_ROW_COST = 1 / 64;

@@ -1,12 +1,12 @@
 /** Takes records out of the indexes, and marks them as dead in their blocks. */
 
 import { compareVersions, rowIndexOf, segmentCounters } from '@mendlog/core';
-import { type Block, hasPutKey, isMostlyDead, type Located, livePlaces, markDead } from '../blocks/block.js';
-import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
-import { segmentOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { keyNameOf } from '../index/put-rows.js';
-import { frameOf, hashesOf, putKeysOf, type RecordHashes, sumOfHashes } from '../index/records.js';
+import { type Block, hasPutKey, isMostlyDead, type Located, livePlaces, markDead } from '../blocks/block.ts';
+import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
+import { segmentOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { keyNameOf } from '../index/put-rows.ts';
+import { frameOf, hashesOf, putKeysOf, type RecordHashes, sumOfHashes } from '../index/records.ts';
 
 /** Removes records, all of one digest segment, together with their keys. */
 export function removeRecords(partition: Partition, records: readonly Located[]): void {

@@ -11,15 +11,15 @@ import {
   segmentCounters,
   unpackAppendClaims,
 } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.js';
-import { hasPutKey } from '../blocks/block.js';
-import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
-import { overlapOf } from '../index/digest-tree.js';
-import type { Partition } from '../index/partition.js';
-import { findRecord, recordsOfSegment } from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
-import { recountStale } from './recount.js';
-import { markRemoved, removePutKeys, removeRecords, removeSegment } from './remove-records.js';
+import { textOfKey } from '../../bytes/key-text.ts';
+import { hasPutKey } from '../blocks/block.ts';
+import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
+import { overlapOf } from '../index/digest-tree.ts';
+import type { Partition } from '../index/partition.ts';
+import { findRecord, recordsOfSegment } from '../index/records.ts';
+import type { StoreState } from '../index/store-state.ts';
+import { recountStale } from './recount.ts';
+import { markRemoved, removePutKeys, removeRecords, removeSegment } from './remove-records.ts';
 
 export function trimPartition(state: StoreState, partition: Partition, counter: number): void {
   const { row } = partition;

@@ -2,15 +2,15 @@
 
 import { allowsCluster } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Identity } from '../../../protocol/identity.js';
-import type { RecordService } from '../../../protocol/record-service.js';
-import { batchHandlers } from '../batches/handlers.js';
-import type { ClientCalls, ReplicaHandlers, SomeHandlers } from '../handler-table.js';
-import { authorizedHistory } from './authorized-history.js';
-import { authorizedPartitions } from './authorized-partitions.js';
-import { authorizedProof } from './authorized-proof.js';
-import { authorizedRelay } from './authorized-relay.js';
-import { whileCallerServed } from './end-with-token.js';
+import type { Identity } from '../../../protocol/identity.ts';
+import type { RecordService } from '../../../protocol/record-service.ts';
+import { batchHandlers } from '../batches/handlers.ts';
+import type { ClientCalls, ReplicaHandlers, SomeHandlers } from '../handler-table.ts';
+import { authorizedHistory } from './authorized-history.ts';
+import { authorizedPartitions } from './authorized-partitions.ts';
+import { authorizedProof } from './authorized-proof.ts';
+import { authorizedRelay } from './authorized-relay.ts';
+import { whileCallerServed } from './end-with-token.ts';
 
 /**
  * Returns a token's handlers for the replica's calls with a `custom` scope. `allowed` is the token's record service, and

@@ -1,12 +1,12 @@
 /** Shows a token the healing history of its own partitions, under the names that it uses. */
 import { allowsCluster, PARTITION_OPERATIONS, seesPartition } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import type { TokenHandlers } from '../../../protocol/handler-types.js';
-import { forbidden, type Identity } from '../../../protocol/identity.js';
-import { firstIncidents, historyWithin } from '../healing/gather-history.js';
-import { INCIDENTS_MAX } from '../healing/history-shapes.js';
-import type { healing } from '../healing/procedures.js';
-import { fullName } from './tenant-names.js';
+import type { TokenHandlers } from '../../../protocol/handler-types.ts';
+import { forbidden, type Identity } from '../../../protocol/identity.ts';
+import { firstIncidents, historyWithin } from '../healing/gather-history.ts';
+import { INCIDENTS_MAX } from '../healing/history-shapes.ts';
+import type { healing } from '../healing/procedures.ts';
+import { fullName } from './tenant-names.ts';
 
 type HistoryHandler = TokenHandlers<typeof healing>['history'];
 

@@ -1,9 +1,9 @@
 /** Lists partitions for a token: applies its name prefix and hides partitions that it cannot access. */
 import { cursorAfter, seesPartition } from '@mendlog/core/cluster';
-import type { TokenHandlers } from '../../../protocol/handler-types.js';
-import type { Identity } from '../../../protocol/identity.js';
-import type { Partitions, partitions } from '../partitions/procedures.js';
-import { withoutPrefix } from './tenant-names.js';
+import type { TokenHandlers } from '../../../protocol/handler-types.ts';
+import type { Identity } from '../../../protocol/identity.ts';
+import type { Partitions, partitions } from '../partitions/procedures.ts';
+import { withoutPrefix } from './tenant-names.ts';
 
 type PartitionHandlers = TokenHandlers<typeof partitions>;
 

@@ -4,11 +4,11 @@
  */
 
 import { allowsCluster, covers, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
-import type { TokenHandlers } from '../../../protocol/handler-types.js';
-import { expectAllowed, forbidden, type Identity } from '../../../protocol/identity.js';
-import { lossWithin } from '../../../repair/loss/merge-losses.js';
-import type { proof } from '../proof/procedures.js';
-import { fullName, withoutPrefix } from './tenant-names.js';
+import type { TokenHandlers } from '../../../protocol/handler-types.ts';
+import { expectAllowed, forbidden, type Identity } from '../../../protocol/identity.ts';
+import { lossWithin } from '../../../repair/loss/merge-losses.ts';
+import type { proof } from '../proof/procedures.ts';
+import { fullName, withoutPrefix } from './tenant-names.ts';
 
 type ProofHandlers = TokenHandlers<typeof proof>;
 

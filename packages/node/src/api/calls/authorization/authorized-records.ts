@@ -11,11 +11,11 @@ import {
 import { allowsPartition } from '@mendlog/core/cluster';
 import { expectSerialPartition, type SerialOutcome } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.js';
-import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.js';
-import type { RecordService } from '../../../protocol/record-service.js';
-import { whileServed } from './end-with-token.js';
-import { fullName } from './tenant-names.js';
+import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.ts';
+import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.ts';
+import type { RecordService } from '../../../protocol/record-service.ts';
+import { whileServed } from './end-with-token.ts';
+import { fullName } from './tenant-names.ts';
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
 const ALL_WRITES = 7;

@@ -3,12 +3,12 @@
  * checks happen here.
  */
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { TokenHandlers } from '../../../protocol/handler-types.js';
-import { expectPartition, type Identity } from '../../../protocol/identity.js';
-import type { relay } from '../relay/procedures.js';
-import { authorizedPartitions } from './authorized-partitions.js';
-import { whileCallerServed } from './end-with-token.js';
-import { fullName } from './tenant-names.js';
+import type { TokenHandlers } from '../../../protocol/handler-types.ts';
+import { expectPartition, type Identity } from '../../../protocol/identity.ts';
+import type { relay } from '../relay/procedures.ts';
+import { authorizedPartitions } from './authorized-partitions.ts';
+import { whileCallerServed } from './end-with-token.ts';
+import { fullName } from './tenant-names.ts';
 
 type RelayHandlers = TokenHandlers<typeof relay>;
 

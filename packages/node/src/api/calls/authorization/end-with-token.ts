@@ -6,8 +6,8 @@
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { Identity } from '../../../protocol/identity.js';
-import { abandonmentOf, RequestCaller } from '../../../protocol/request-caller.js';
+import type { Identity } from '../../../protocol/identity.ts';
+import { abandonmentOf, RequestCaller } from '../../../protocol/request-caller.ts';
 
 export interface Subscriber {
   readonly runtime: Runtime;

@@ -1,10 +1,10 @@
 /** Derives a token's handler from the `scope` of the call's declaration. */
 import { MendlogError } from '@mendlog/core';
 import { seesPartition } from '@mendlog/core/cluster';
-import { type CallPolicy, type NamesPartition, partitionIn } from '../../../protocol/call-policy.js';
-import { expectPartition, forbidden, type Identity, isOfPartitions } from '../../../protocol/identity.js';
-import type { Handler } from '../handler-table.js';
-import { fullName, withoutPrefix } from './tenant-names.js';
+import { type CallPolicy, type NamesPartition, partitionIn } from '../../../protocol/call-policy.ts';
+import { expectPartition, forbidden, type Identity, isOfPartitions } from '../../../protocol/identity.ts';
+import type { Handler } from '../handler-table.ts';
+import { fullName, withoutPrefix } from './tenant-names.ts';
 
 /**
  * Wraps a handler in the permission checks that the call's `scope` requires. Returns undefined for the scopes `custom`

@@ -2,7 +2,7 @@
 
 import { checkPartitionName, MendlogError } from '@mendlog/core';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import type { Identity } from '../../../protocol/identity.js';
+import type { Identity } from '../../../protocol/identity.ts';
 
 /** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long, or FORBIDDEN. */
 export function fullName({ prefix }: Identity, partition: string): string {

@@ -2,15 +2,15 @@
 
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
-import { unpackConditionalWrites } from '../../../protocol/conditional-writes.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
-import { groupsOfWrite } from '../../../protocol/packed-writes.js';
-import type { ReadOutcome, RecordService } from '../../../protocol/record-service.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { tailItems } from '../../../replica/tails/tail-nodes.js';
-import { errorShapeOf } from '../error-shape.js';
-import type { batches, IdReads, ReadRecords } from './procedures.js';
+import { unpackConditionalWrites } from '../../../protocol/conditional-writes.ts';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.ts';
+import { groupsOfWrite } from '../../../protocol/packed-writes.ts';
+import type { ReadOutcome, RecordService } from '../../../protocol/record-service.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import { tailItems } from '../../../replica/tails/tail-nodes.ts';
+import { errorShapeOf } from '../error-shape.ts';
+import type { batches, IdReads, ReadRecords } from './procedures.ts';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
   return {

@@ -5,10 +5,10 @@ import { LIMITS, type Version } from '@mendlog/core';
 import type { SerialOutcome } from '@mendlog/core/extensions';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
-import { mutation, query, subscription } from '../../../protocol/binary-call.js';
-import { ConditionalWritesInput } from '../../../protocol/conditional-writes.js';
-import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.js';
-import type { KeyedResult } from '../../../protocol/record-service.js';
+import { mutation, query, subscription } from '../../../protocol/binary-call.ts';
+import { ConditionalWritesInput } from '../../../protocol/conditional-writes.ts';
+import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.ts';
+import type { KeyedResult } from '../../../protocol/record-service.ts';
 import {
   AnyLevel,
   ArrivalShape,
@@ -20,7 +20,7 @@ import {
   RangeShape,
   RecordIdText,
   VersionShape,
-} from '../../../protocol/schemas.js';
+} from '../../../protocol/schemas.ts';
 
 /** The position in the node's arrival order after which to read. Defaults to the start. */
 const after = ArrivalShape.optional();

@@ -5,8 +5,8 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { FailingTask, TaskSupervisor } from '@mendlog/transport/tasks';
-import { FailingTasks, type NodeTotals } from '../../../protocol/node-status.js';
-import { errorShapeOf } from '../error-shape.js';
+import { FailingTasks, type NodeTotals } from '../../../protocol/node-status.ts';
+import { errorShapeOf } from '../error-shape.ts';
 
 /**
  * Adds the failing tasks to a node's totals, or to the error of reading them. Partial totals are never returned,

@@ -6,22 +6,22 @@ import { CONSUMERS_PARTITION, type LimitUsage, limitWarnings } from '@mendlog/co
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../../common/held-partitions.js';
-import type { Peers } from '../../../peers/peers.js';
-import type { Placement } from '../../../peers/placement.js';
-import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import type { NodeActivity } from '../../../protocol/node-status.js';
-import type { ClusterAccess } from '../../access/access-mode.js';
-import { loadNodejsMetrics } from '../../metrics/lazy-modules.js';
-import { mergeMetricsTexts } from '../../metrics/merge-text.js';
-import { gaugeBy, type Metric, metricsText } from '../../metrics/metric-text.js';
-import type { Metrics } from '../../metrics/metrics.js';
-import { limitGauges } from '../../metrics/process-metrics.js';
-import type { Nodes } from '../cluster-nodes.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import { type HealthSources, healthOf } from './health.js';
-import type { ClusterActivity, cluster, Disks, Layout, Summary } from './procedures.js';
-import { type ReplicaSources, replicaComparison } from './replicas.js';
+import { heldPartitions } from '../../../common/held-partitions.ts';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Placement } from '../../../peers/placement.ts';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
+import type { NodeActivity } from '../../../protocol/node-status.ts';
+import type { ClusterAccess } from '../../access/access-mode.ts';
+import { loadNodejsMetrics } from '../../metrics/lazy-modules.ts';
+import { mergeMetricsTexts } from '../../metrics/merge-text.ts';
+import { gaugeBy, type Metric, metricsText } from '../../metrics/metric-text.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
+import { limitGauges } from '../../metrics/process-metrics.ts';
+import type { Nodes } from '../cluster-nodes.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import { type HealthSources, healthOf } from './health.ts';
+import type { ClusterActivity, cluster, Disks, Layout, Summary } from './procedures.ts';
+import { type ReplicaSources, replicaComparison } from './replicas.ts';
 
 const ACTIVITY_TIMEOUT_MS = 1000;
 

@@ -3,13 +3,13 @@
 import { isBroken, linkTo, shownStateOf } from '@mendlog/core/cluster';
 import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Clocks } from '../../../peers/clocks.js';
-import type { Peers } from '../../../peers/peers.js';
-import type { Placement } from '../../../peers/placement.js';
-import type { NodeTotals } from '../../../protocol/node-status.js';
-import { unacknowledgedLosses } from '../../../repair/loss/merge-losses.js';
-import { failingTasksIn } from './failing-tasks.js';
-import type { Health } from './procedures.js';
+import type { Clocks } from '../../../peers/clocks.ts';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Placement } from '../../../peers/placement.ts';
+import type { NodeTotals } from '../../../protocol/node-status.ts';
+import { unacknowledgedLosses } from '../../../repair/loss/merge-losses.ts';
+import { failingTasksIn } from './failing-tasks.ts';
+import type { Health } from './procedures.ts';
 
 type NodeHealth = Health['nodes'][number] & Partial<NodeTotals>;
 

@@ -1,15 +1,15 @@
 import { LINK_STATES } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import { type Loss, LossShape } from '../../../protocol/loss-messages.js';
+import { type Loss, LossShape } from '../../../protocol/loss-messages.ts';
 import {
   DiskSpaceShape,
   FailingTasks,
   NodeActivityShape,
   NodeTotalsShape,
   RefusedCallers,
-} from '../../../protocol/node-status.js';
-import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.js';
-import { query, Text } from '../json-call.js';
+} from '../../../protocol/node-status.ts';
+import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.ts';
+import { query, Text } from '../json-call.ts';
 
 const LimitWarningShape = z.object({
   /** The limit's name: `consumers`, `partitionConsumers`, `tails` or `relayedTails`. A later release may add others. */

@@ -1,5 +1,5 @@
 /** Compares the replicas of each partition by root hash and record count, without reading records. */
-import type { Held } from '../../../protocol/node-status.js';
+import type { Held } from '../../../protocol/node-status.ts';
 
 interface ReplicaState {
   readonly node: string;

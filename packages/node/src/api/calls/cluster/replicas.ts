@@ -1,10 +1,10 @@
 /** Compares the replicas of all partitions on demand. Fetches only changes and caches the result briefly. */
 
-import type { CommonParts } from '../../../peers/common-parts.js';
-import type { Peers } from '../../../peers/peers.js';
-import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import { type ComparedReplicas, ReplicaTable } from './replica-table.js';
+import type { CommonParts } from '../../../peers/common-parts.ts';
+import type { Peers } from '../../../peers/peers.ts';
+import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import { type ComparedReplicas, ReplicaTable } from './replica-table.ts';
 
 export interface ReplicaSources extends CommonParts<'runtime' | 'placement'> {
   readonly peers: Peers<ReplicaCalls>;

@@ -1,7 +1,7 @@
 /** Requests healing history data from all nodes, and lists the nodes that do not respond in time. */
 import { MendlogError } from '@mendlog/core';
-import type { PeerCalls, Peers } from '../../../peers/peers.js';
-import type { HealingHistory } from './history-shapes.js';
+import type { PeerCalls, Peers } from '../../../peers/peers.ts';
+import type { HealingHistory } from './history-shapes.ts';
 
 export type Missing = HealingHistory['missing'];
 

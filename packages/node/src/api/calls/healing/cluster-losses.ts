@@ -1,12 +1,12 @@
 /** Lists and acknowledges the data losses that the nodes have recorded. Runs on a node or a gateway. */
 import { MendlogError, messageOf } from '@mendlog/core';
 import { isDescribedBy, isLeftOver } from '@mendlog/core/repair';
-import type { CommonParts } from '../../../peers/common-parts.js';
-import type { LocalHandlers } from '../../../protocol/handler-types.js';
-import { groupLosses, lossOfGroup } from '../../../repair/loss/merge-losses.js';
-import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
-import { askNodes, DEADLINE } from './ask-nodes.js';
-import type { healing } from './procedures.js';
+import type { CommonParts } from '../../../peers/common-parts.ts';
+import type { LocalHandlers } from '../../../protocol/handler-types.ts';
+import { groupLosses, lossOfGroup } from '../../../repair/loss/merge-losses.ts';
+import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.ts';
+import { askNodes, DEADLINE } from './ask-nodes.ts';
+import type { healing } from './procedures.ts';
 
 export function clusterLosses(
   { peers, clocks }: CommonParts<'peers' | 'clocks'>,

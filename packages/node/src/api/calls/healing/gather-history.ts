@@ -9,16 +9,16 @@ import {
   withOpenOutages,
   withSharedDowntimes,
 } from '@mendlog/core/repair';
-import type { CommonParts } from '../../../peers/common-parts.js';
-import type { Peers } from '../../../peers/peers.js';
-import type { LocalHandlers } from '../../../protocol/handler-types.js';
-import { mergeLosses } from '../../../repair/loss/merge-losses.js';
-import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
-import { askNodes, DEADLINE, type Missing } from './ask-nodes.js';
-import { clusterLosses } from './cluster-losses.js';
-import type { HealingHistory, HealingIncident, HealingLinks } from './history-shapes.js';
-import { isStatedBy, lossIncidentWithin, withLosses } from './loss-incidents.js';
-import type { healing } from './procedures.js';
+import type { CommonParts } from '../../../peers/common-parts.ts';
+import type { Peers } from '../../../peers/peers.ts';
+import type { LocalHandlers } from '../../../protocol/handler-types.ts';
+import { mergeLosses } from '../../../repair/loss/merge-losses.ts';
+import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.ts';
+import { askNodes, DEADLINE, type Missing } from './ask-nodes.ts';
+import { clusterLosses } from './cluster-losses.ts';
+import type { HealingHistory, HealingIncident, HealingLinks } from './history-shapes.ts';
+import { isStatedBy, lossIncidentWithin, withLosses } from './loss-incidents.ts';
+import type { healing } from './procedures.ts';
 
 type HistoryParts = CommonParts<'peers' | 'clocks'>;
 

@@ -1,8 +1,8 @@
-import type { Handlers } from '../../../protocol/handler-types.js';
-import { historyHandlers } from '../../../replica/peer-handlers/history-handlers.js';
-import type { Replica } from '../../../replica/replica-lifecycle.js';
-import { clusterHistory } from './gather-history.js';
-import type { HealingLimit, healing } from './procedures.js';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import { historyHandlers } from '../../../replica/peer-handlers/history-handlers.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
+import { clusterHistory } from './gather-history.ts';
+import type { HealingLimit, healing } from './procedures.ts';
 
 const SPREAD_TIMEOUT_MS = 2000;
 const SPREAD_POLL_MS = 25;

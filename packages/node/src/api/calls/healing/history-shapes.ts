@@ -3,9 +3,9 @@
 import { LINK_STATES } from '@mendlog/core/cluster';
 import { INCIDENT_KINDS, INCIDENT_STATUSES } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { EntryShape } from '../../../protocol/history-messages.js';
-import { LossShape } from '../../../protocol/loss-messages.js';
-import { NodeId } from '../../../protocol/schemas.js';
+import { EntryShape } from '../../../protocol/history-messages.ts';
+import { LossShape } from '../../../protocol/loss-messages.ts';
+import { NodeId } from '../../../protocol/schemas.ts';
 
 export const INCIDENTS_MAX = 1000;
 

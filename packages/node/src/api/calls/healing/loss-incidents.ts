@@ -1,8 +1,8 @@
 /** Adds the data losses that the nodes have recorded to the healing history, as incidents. */
 import { ENTRY_PARTITIONS_MAX, type HistoryEntry } from '@mendlog/core/repair';
-import type { Loss } from '../../../protocol/loss-messages.js';
-import { lossWithin } from '../../../repair/loss/merge-losses.js';
-import type { HealingIncident } from './history-shapes.js';
+import type { Loss } from '../../../protocol/loss-messages.ts';
+import { lossWithin } from '../../../repair/loss/merge-losses.ts';
+import type { HealingIncident } from './history-shapes.ts';
 
 const STATUSES: Record<Loss['status'], HealingIncident['status']> = {
   recovering: 'ongoing',

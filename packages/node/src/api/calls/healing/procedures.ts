@@ -3,11 +3,11 @@
  * that it could not repair.
  */
 import { z } from 'zod';
-import { LossId } from '../../../protocol/loss-messages.js';
-import { NoInput, PageLimit, PartitionId } from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
-import { Time } from '../time-input.js';
-import { AcknowledgedShape, HistoryShape, LinksShape, LossesShape } from './history-shapes.js';
+import { LossId } from '../../../protocol/loss-messages.ts';
+import { NoInput, PageLimit, PartitionId } from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
+import { Time } from '../time-input.ts';
+import { AcknowledgedShape, HistoryShape, LinksShape, LossesShape } from './history-shapes.ts';
 
 const Limit = z.object({
   /** The maximum record bytes per second that a node receives through healing. 0 means no limit. */

@@ -2,12 +2,12 @@
 
 import { formatVersion, MendlogError, type StoredHintBatch, unlessUnreachable } from '@mendlog/core';
 import { hintedVersions } from '@mendlog/core/repair';
-import type { Peers } from '../../../peers/peers.js';
-import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import type { HintedHandoff } from '../../../repair/hints/hinted-handoff.js';
-import type { Nodes } from '../cluster-nodes.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import type { hints as declared, HintStats, HintsPage } from './procedures.js';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
+import type { HintedHandoff } from '../../../repair/hints/hinted-handoff.ts';
+import type { Nodes } from '../cluster-nodes.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import type { hints as declared, HintStats, HintsPage } from './procedures.ts';
 
 type HintEntry = HintsPage['hints'][number];
 

@@ -7,8 +7,8 @@ import {
   PartitionId,
   Unreachable,
   VersionText,
-} from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
+} from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
 
 const Stats = z.object({
   pending: z.int(),

@@ -2,16 +2,16 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../../peers/peers.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import type { ClusterPause } from '../../../protocol/heartbeat-messages.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { isInterruption } from '../../../repair/copying/interruption.js';
-import type { Replica } from '../../../replica/replica-lifecycle.js';
-import type { AllResponses } from '../cluster-nodes.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import { jobsPage, mergedPages } from './job-pages.js';
-import type { Jobs, JobsQuery, jobs, PauseResult } from './procedures.js';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import type { ClusterPause } from '../../../protocol/heartbeat-messages.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import { isInterruption } from '../../../repair/copying/interruption.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
+import type { AllResponses } from '../cluster-nodes.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import { jobsPage, mergedPages } from './job-pages.ts';
+import type { Jobs, JobsQuery, jobs, PauseResult } from './procedures.ts';
 
 /** The jobs of one node, which may be this one. */
 interface NodeJobs {

@@ -1,10 +1,10 @@
 /** Handlers for anti-entropy calls. */
 
-import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import type { Replica } from '../../../replica/replica-lifecycle.js';
-import type { Nodes } from '../cluster-nodes.js';
-import { jobsPage } from './job-pages.js';
-import type { antiEntropy as declared, jobs } from './procedures.js';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
+import type { Nodes } from '../cluster-nodes.ts';
+import { jobsPage } from './job-pages.ts';
+import type { antiEntropy as declared, jobs } from './procedures.ts';
 
 export function jobsOnNode({ antiEntropy, repairPause, verifier }: Replica): Handlers<typeof declared> {
   const setPaused = (paused: boolean): { paused: boolean } => {

@@ -1,6 +1,6 @@
 /** Turns a node's jobs into pages, and merges the pages of several nodes. */
-import type { ListedJob } from '../../../repair/anti-entropy/anti-entropy.js';
-import type { Jobs, JobsQuery } from './procedures.js';
+import type { ListedJob } from '../../../repair/anti-entropy/anti-entropy.ts';
+import type { Jobs, JobsQuery } from './procedures.ts';
 
 type JobEntry = Jobs['jobs'][number];
 

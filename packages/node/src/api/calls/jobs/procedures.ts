@@ -1,8 +1,8 @@
 /** Anti-entropy jobs: each compares a partition across replicas and copies the missing records. */
 import { JOB_REASONS, JOB_STATUSES } from '@mendlog/core/repair';
 import { z } from 'zod';
-import { NodeId, NoInput, PageLimit, PartitionId, Unreachable } from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
+import { NodeId, NoInput, PageLimit, PartitionId, Unreachable } from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
 
 const JobsQueryShape = z.strictObject({
   status: z.enum(JOB_STATUSES).optional(),

@@ -5,14 +5,14 @@
 
 import { MendlogError } from '@mendlog/core';
 import { ALL_GRANTS, idsOf, type Membership, membersOf, requiredFor } from '@mendlog/core/cluster';
-import { type MembershipAdmin, waitingIn } from '../../../cluster/moves/membership-admin.js';
-import type { Peers } from '../../../peers/peers.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import { OWNER } from '../../../protocol/identity.js';
-import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
-import { rerouted } from '../../../quorum/reroute.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import type { MembershipStatus, membership } from './procedures.js';
+import { type MembershipAdmin, waitingIn } from '../../../cluster/moves/membership-admin.ts';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import { OWNER } from '../../../protocol/identity.ts';
+import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.ts';
+import { rerouted } from '../../../quorum/reroute.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import type { MembershipStatus, membership } from './procedures.ts';
 
 interface MembershipSources {
   readonly peers: Peers<ReplicaCalls>;

@@ -2,9 +2,9 @@
 
 import { MEMBERS_MAX, MOVE_PHASES } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import { NodeId, NoInput, ReplicationFactor } from '../../../protocol/schemas.js';
-import { valid } from '../error-shape.js';
-import { mutation, query } from '../json-call.js';
+import { NodeId, NoInput, ReplicationFactor } from '../../../protocol/schemas.ts';
+import { valid } from '../error-shape.ts';
+import { mutation, query } from '../json-call.ts';
 
 const NodeIds = z.array(NodeId).max(MEMBERS_MAX).readonly().optional();
 

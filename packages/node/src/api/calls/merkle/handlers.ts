@@ -1,13 +1,13 @@
 /** Handlers for Merkle tree calls. Each call is forwarded to the node that it names. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Peers } from '../../../peers/peers.js';
-import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import type { MerkleService } from '../../../repair/merkle-view/merkle-service.js';
-import type { Nodes } from '../cluster-nodes.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import { nodeIdOf } from './node-url.js';
-import type { merkle as declared } from './procedures.js';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
+import type { MerkleService } from '../../../repair/merkle-view/merkle-service.ts';
+import type { Nodes } from '../cluster-nodes.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import { nodeIdOf } from './node-url.ts';
+import type { merkle as declared } from './procedures.ts';
 
 export interface MerkleParts {
   readonly peers: Peers<ReplicaCalls>;

@@ -1,7 +1,7 @@
 /** Resolves a node from its ID, its address or a URL whose host is its ID. */
 import { MendlogError } from '@mendlog/core';
-import { addressOf } from '../../../common/peer-list.js';
-import type { Peers } from '../../../peers/peers.js';
+import { addressOf } from '../../../common/peer-list.ts';
+import type { Peers } from '../../../peers/peers.ts';
 
 /**
  * Returns the ID of the node that `nodeUrl` names. A match by ID takes precedence over a match by address. Throws

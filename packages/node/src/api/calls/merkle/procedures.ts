@@ -1,6 +1,6 @@
 /** Calls that build and compare the Merkle trees of partitions. */
 import { z } from 'zod';
-import { MerkleBuild, MerkleComparison } from '../../../protocol/merkle-messages.js';
+import { MerkleBuild, MerkleComparison } from '../../../protocol/merkle-messages.ts';
 import {
   Counter,
   NodeId,
@@ -8,8 +8,8 @@ import {
   PartitionId,
   Unreachable,
   VersionText,
-} from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
+} from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
 
 /** A node by its address, its id, or a URL whose host is its id. */
 const NodeUrl = z

@@ -4,7 +4,7 @@ import type { ErrorCode } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
 import { BALLOTS_NAMES, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { PartitionTotals } from '../../../protocol/partition-details.js';
+import { PartitionTotals } from '../../../protocol/partition-details.ts';
 import {
   ConsumerName,
   Counter,
@@ -18,8 +18,8 @@ import {
   SettingsPatchShape,
   TimeZoneName,
   Unreachable,
-} from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
+} from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
 
 /**
  * The errors of a partition change. A change first reads from the replicas, and may then fail to deliver the trim or

@@ -1,7 +1,7 @@
 /** Handlers for process calls, which delegate to the supervisor. */
 import { MendlogError } from '@mendlog/core';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import type { DemoAction, DemoState, Processes, processes } from './procedures.js';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import type { DemoAction, DemoState, Processes, processes } from './procedures.ts';
 
 /** The process that started the nodes and can kill and restart them. */
 export interface Supervisor {

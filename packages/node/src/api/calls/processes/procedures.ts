@@ -1,7 +1,7 @@
 /** Kills and restarts the nodes of a `mendlog dev` or `npm start` cluster, and runs the demo's actions. */
 import { z } from 'zod';
-import { NodeId, NoInput } from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
+import { NodeId, NoInput } from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
 
 const Processes = z.object({
   processes: z.array(

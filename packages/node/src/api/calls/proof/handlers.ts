@@ -2,18 +2,18 @@
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
-import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
-import { treePair } from '../../../repair/merkle-view/tree-pair.js';
-import { verifyDeeply } from '../../../repair/verification/deep-verification.js';
-import { partitionFilter } from '../../../repair/verification/partition-filter.js';
-import type { Replica } from '../../../replica/replica-lifecycle.js';
-import type { Nodes } from '../cluster-nodes.js';
-import { twoNodes } from '../merkle/handlers.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import type { proof } from './procedures.js';
-import { statusPage } from './status-page.js';
+import { coordinatorAmong } from '../../../peers/choose-coordinator.ts';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
+import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.ts';
+import { treePair } from '../../../repair/merkle-view/tree-pair.ts';
+import { verifyDeeply } from '../../../repair/verification/deep-verification.ts';
+import { partitionFilter } from '../../../repair/verification/partition-filter.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
+import type { Nodes } from '../cluster-nodes.ts';
+import { twoNodes } from '../merkle/handlers.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import type { proof } from './procedures.ts';
+import { statusPage } from './status-page.ts';
 
 const FORWARD_TIMEOUT_MS = 120_000;
 

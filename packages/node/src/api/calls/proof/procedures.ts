@@ -4,9 +4,9 @@ import {
   MerkleTreePairShape,
   ProofStatusShape,
   VerificationShape,
-} from '../../../protocol/proof-messages.js';
-import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.js';
-import { query } from '../json-call.js';
+} from '../../../protocol/proof-messages.ts';
+import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.ts';
+import { query } from '../json-call.ts';
 
 /** Returns a schema for an integer in a range. It also accepts decimal digits as text, as in a query string. */
 function wholeNumber(min: number, max: number) {

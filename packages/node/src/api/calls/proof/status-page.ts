@@ -1,5 +1,5 @@
 /** Merges the replicas' reports of when each partition was last verified and scrubbed into one page of results. */
-import type { PartitionProof, ProofStatus } from '../../../protocol/proof-messages.js';
+import type { PartitionProof, ProofStatus } from '../../../protocol/proof-messages.ts';
 
 interface Collected {
   readonly proofs: readonly PartitionProof[];

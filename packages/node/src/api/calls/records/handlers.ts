@@ -24,15 +24,15 @@ import {
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Scan, TailNode } from '@mendlog/transport/tail';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import type { GroupWriter } from '../../../quorum/group-writer.js';
-import { type CoalescingKey, coalescingRequests } from '../../../quorum/request-coalescer.js';
-import { type RecordJson, recordJson, valueBytes } from './message.js';
-import type { AtomicWriteJson, records } from './procedures.js';
-import { tailEvents } from './tail-events.js';
-import { type WriteInput, writeAllOver } from './write-all.js';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import type { RecordService, WrittenGroup } from '../../../protocol/record-service.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import type { GroupWriter } from '../../../quorum/group-writer.ts';
+import { type CoalescingKey, coalescingRequests } from '../../../quorum/request-coalescer.ts';
+import { type RecordJson, recordJson, valueBytes } from './message.ts';
+import type { AtomicWriteJson, records } from './procedures.ts';
+import { tailEvents } from './tail-events.ts';
+import { type WriteInput, writeAllOver } from './write-all.ts';
 
 type BoundedDraft = Draft & Pick<WriteInput, 'bounds'>;
 type Written = ReturnType<typeof writtenJson>;

@@ -12,11 +12,11 @@ import {
   RecordIdText,
   VersionText,
   WriteLevel,
-} from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
-import { subscription } from '../json-subscription.js';
-import { Position, Time } from '../time-input.js';
-import { takeTailEvent } from './tail-events.js';
+} from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
+import { subscription } from '../json-subscription.ts';
+import { Position, Time } from '../time-input.ts';
+import { takeTailEvent } from './tail-events.ts';
 
 const messageOfWrite = {
   /** The value as text. */

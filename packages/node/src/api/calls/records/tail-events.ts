@@ -22,7 +22,7 @@ import {
   type TailNodes,
   type TailStart,
 } from '@mendlog/transport/tail';
-import { type RecordJson, recordJson } from './message.js';
+import { type RecordJson, recordJson } from './message.ts';
 
 interface TailRecord extends RecordJson {
   /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */

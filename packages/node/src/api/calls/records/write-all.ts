@@ -10,10 +10,10 @@ import {
 import { type AtomicWrite, atomicDrafts } from '@mendlog/core/extensions';
 import { type AppendBudget, sendWithRetries, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { type Bounds, groupsOf, isTransient, retriesFor, SENDS_MAX } from '../../../quorum/group-writer.js';
-import type { Preconditions } from '../condition-headers.js';
+import type { RecordService, WrittenGroup } from '../../../protocol/record-service.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import { type Bounds, groupsOf, isTransient, retriesFor, SENDS_MAX } from '../../../quorum/group-writer.ts';
+import type { Preconditions } from '../condition-headers.ts';
 
 export interface WriteInput {
   readonly partitionId: string;

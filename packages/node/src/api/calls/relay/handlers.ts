@@ -2,13 +2,13 @@
 
 import { itemsOf } from '@mendlog/transport/items';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
-import type { Peers } from '../../../peers/peers.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import { forwardedFor, type OpenPages, type RequestCaller } from '../../../protocol/request-caller.js';
-import type { ReplicaHandlers } from '../handler-table.js';
-import type { ReplicaCalls } from '../replica-calls.js';
-import type { relay } from './procedures.js';
-import type { RelayedTails } from './relayed-tails.js';
+import type { Peers } from '../../../peers/peers.ts';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import { forwardedFor, type OpenPages, type RequestCaller } from '../../../protocol/request-caller.ts';
+import type { ReplicaHandlers } from '../handler-table.ts';
+import type { ReplicaCalls } from '../replica-calls.ts';
+import type { relay } from './procedures.ts';
+import type { RelayedTails } from './relayed-tails.ts';
 
 /** The flow-control window of a relayed tail: a replica may send two pages ahead of what has been consumed. */
 const WINDOW_BYTES = 256 * 1024;

@@ -3,10 +3,10 @@
 import { LIMITS } from '@mendlog/core';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
-import { query, subscription } from '../../../protocol/binary-call.js';
-import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.js';
-import { batches } from '../batches/procedures.js';
-import type { Partitions } from '../partitions/procedures.js';
+import { query, subscription } from '../../../protocol/binary-call.ts';
+import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.ts';
+import { batches } from '../batches/procedures.ts';
+import type { Partitions } from '../partitions/procedures.ts';
 
 export const relay = {
   /** Lists the nodes that this process can reach now. `self` is its own ID, which on a gateway is not a node's ID. */

@@ -3,15 +3,15 @@
 import { MendlogError } from '@mendlog/core';
 import { type Grants, grantBeyond, grantsUnder, type TokenEntry } from '@mendlog/core/cluster';
 import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '@mendlog/storage/formats';
-import { addToken, revokeToken, type TokenChangesOptions } from '../../../cluster/tokens/create-revoke.js';
-import { newToken } from '../../../cluster/tokens/token-format.js';
-import { expiryOf } from '../../../cluster/tokens/token-lifetime.js';
-import type { TokenStore } from '../../../cluster/tokens/token-store.js';
-import type { TokenSync } from '../../../cluster/tokens/token-sync.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import type { Identity } from '../../../protocol/identity.js';
-import type { ClusterAccess } from '../../access/access-mode.js';
-import type { TokenFacts, tokens } from './procedures.js';
+import { addToken, revokeToken, type TokenChangesOptions } from '../../../cluster/tokens/create-revoke.ts';
+import { newToken } from '../../../cluster/tokens/token-format.ts';
+import { expiryOf } from '../../../cluster/tokens/token-lifetime.ts';
+import type { TokenStore } from '../../../cluster/tokens/token-store.ts';
+import type { TokenSync } from '../../../cluster/tokens/token-sync.ts';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import type { Identity } from '../../../protocol/identity.ts';
+import type { ClusterAccess } from '../../access/access-mode.ts';
+import type { TokenFacts, tokens } from './procedures.ts';
 
 const OPEN_WARNING =
   'Callers without a token still have full access. To require tokens, give the nodes a cluster secret, and do not set access to open.';

@@ -2,9 +2,9 @@
 
 import { grantShape, NamePrefix, TokenId, TokenName } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import { NodeId, NoInput } from '../../../protocol/schemas.js';
-import { mutation, query } from '../json-call.js';
-import { Time } from '../time-input.js';
+import { NodeId, NoInput } from '../../../protocol/schemas.ts';
+import { mutation, query } from '../json-call.ts';
+import { Time } from '../time-input.ts';
 
 const TokenFacts = z.object({
   /** Identifies the token, for example to revoke it. */

@@ -14,13 +14,13 @@ import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 import { expectNotBallots } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
-import { addToken } from '../../../cluster/tokens/create-revoke.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { findLost } from '../../../quorum/find-lost.js';
-import { loadFrames } from '../../../quorum/load-frames.js';
-import type { Replica } from '../../../replica/replica-lifecycle.js';
-import type { Segment, transfer } from './procedures.js';
+import { addToken } from '../../../cluster/tokens/create-revoke.ts';
+import type { Handlers } from '../../../protocol/handler-types.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import { findLost } from '../../../quorum/find-lost.ts';
+import { loadFrames } from '../../../quorum/load-frames.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
+import type { Segment, transfer } from './procedures.ts';
 
 /** Segments examined per call. */
 const WINDOW_SEGMENTS = 1024;

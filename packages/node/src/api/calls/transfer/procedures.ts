@@ -5,11 +5,11 @@ import { LIMITS } from '@mendlog/core';
 import type { PartitionOptions, TokenEntry } from '@mendlog/core/cluster';
 import { TokenEntryShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import { mutation, query } from '../../../protocol/binary-call.js';
-import { LastRecordsInput } from '../../../protocol/conditional-writes.js';
-import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../../protocol/schemas.js';
-import type { LostRun } from '../../../quorum/find-lost.js';
-import type { LastRecords } from '../../../replica/extension-host.js';
+import { mutation, query } from '../../../protocol/binary-call.ts';
+import { LastRecordsInput } from '../../../protocol/conditional-writes.ts';
+import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../../protocol/schemas.ts';
+import type { LostRun } from '../../../quorum/find-lost.ts';
+import type { LastRecords } from '../../../replica/extension-host.ts';
 
 const AtLevel = z.object({ partition: PartitionId, consistency: Level });
 

@@ -8,11 +8,11 @@ import { type ErrorCode, forEachConcurrently, LIMITS, MendlogError } from '@mend
 import { requestAbandoned } from '@mendlog/core/quorum';
 import { type FilterRequest, type FilterResponse, SEARCH_RULES } from '@mendlog/query';
 import type { CallOptions } from '@mendlog/transport/calls';
-import { forwardedFor } from '../../../protocol/request-caller.js';
-import { callHedged } from '../../../quorum/hedged-calls.js';
-import { PEER_REQUEST_MS } from './replica-filter.js';
-import { type AgreedRow, SCANS_MAX, type SearchParts } from './search-parts.js';
-import { detectionOn, type SearchRequest } from './search-request.js';
+import { forwardedFor } from '../../../protocol/request-caller.ts';
+import { callHedged } from '../../../quorum/hedged-calls.ts';
+import { PEER_REQUEST_MS } from './replica-filter.ts';
+import { type AgreedRow, SCANS_MAX, type SearchParts } from './search-parts.ts';
+import { detectionOn, type SearchRequest } from './search-request.ts';
 
 /** The segments to filter within one span (a range of 64,000 counters). */
 export interface FilterTask {

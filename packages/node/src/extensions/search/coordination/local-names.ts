@@ -5,9 +5,9 @@
 import { LIMITS } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import { heldPartitions } from '../../../common/held-partitions.js';
-import type { Uses } from '../../../replica/extension-host.js';
-import type { NodeNames } from '../peer-calls.js';
+import { heldPartitions } from '../../../common/held-partitions.ts';
+import type { Uses } from '../../../replica/extension-host.ts';
+import type { NodeNames } from '../peer-calls.ts';
 
 export type LocalNameSources = Uses<'store' | 'recovery' | 'catalog'>;
 

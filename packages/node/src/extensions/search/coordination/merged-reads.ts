@@ -13,9 +13,9 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import type { CompiledQuery, Extent } from '@mendlog/query';
-import type { ReadOutcome } from '../../../protocol/record-service.js';
-import { SCANS_MAX, type SearchParts } from './search-parts.js';
-import type { SearchRequest } from './search-request.js';
+import type { ReadOutcome } from '../../../protocol/record-service.ts';
+import { SCANS_MAX, type SearchParts } from './search-parts.ts';
+import type { SearchRequest } from './search-request.ts';
 
 interface Scan {
   readonly extent: Extent;

@@ -11,7 +11,7 @@ import {
   versionBefore,
   withoutErasers,
 } from '@mendlog/core';
-import type { ReadOutcome } from '../../../protocol/record-service.js';
+import type { ReadOutcome } from '../../../protocol/record-service.ts';
 
 export interface NeighbourRequest {
   readonly partition: string;

@@ -5,7 +5,7 @@
 
 import { type CatalogEntry, mergeEntries } from '@mendlog/core/cluster';
 import { type Reading, type ReadingOptions, readingOf } from '@mendlog/query';
-import type { Uses } from '../../../replica/extension-host.js';
+import type { Uses } from '../../../replica/extension-host.ts';
 
 type Entries = Pick<Uses<'catalog'>['catalog'], 'entry'>;
 

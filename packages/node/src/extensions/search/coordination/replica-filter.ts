@@ -16,8 +16,8 @@ import {
   splitBlocks,
   withTimesOf,
 } from '@mendlog/query';
-import type { Uses } from '../../../replica/extension-host.js';
-import type { ScanHelper, ScanResult } from '../scan-helper.js';
+import type { Uses } from '../../../replica/extension-host.ts';
+import type { ScanHelper, ScanResult } from '../scan-helper.ts';
 
 export interface ReplicaFilterOptions
   extends Uses<'runtime' | 'metrics' | 'readTimeoutMs' | 'store' | 'load'> {

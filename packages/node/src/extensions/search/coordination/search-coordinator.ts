@@ -12,13 +12,13 @@ import {
   VERSION_LOWEST,
 } from '@mendlog/core';
 import { EventTimeCache } from '@mendlog/query';
-import type { RequestedLevel } from '../../../protocol/record-service.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighbours.js';
-import { SCANS_MAX, type SearchParts } from './search-parts.js';
-import type { SearchRequest } from './search-request.js';
-import { SearchRun } from './search-run.js';
-import { namingPartitions } from './unread-range.js';
+import type { RequestedLevel } from '../../../protocol/record-service.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighbours.ts';
+import { SCANS_MAX, type SearchParts } from './search-parts.ts';
+import type { SearchRequest } from './search-request.ts';
+import { SearchRun } from './search-run.ts';
+import { namingPartitions } from './unread-range.ts';
 
 const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descending: true };
 

@@ -2,9 +2,9 @@
 
 import type { TimeWindow } from '@mendlog/core';
 import type { EventTimeCache, Extent, Matcher } from '@mendlog/query';
-import type { Uses } from '../../../replica/extension-host.js';
-import type { SearchPeers } from '../peer-calls.js';
-import type { ReplicaFilter } from './replica-filter.js';
+import type { Uses } from '../../../replica/extension-host.ts';
+import type { SearchPeers } from '../peer-calls.ts';
+import type { ReplicaFilter } from './replica-filter.ts';
 
 export interface SearchParts
   extends Uses<'runtime' | 'log' | 'kernel' | 'metrics' | 'readTimeoutMs'>,

@@ -8,9 +8,9 @@ import {
   type PlanOptions,
   planQuery,
 } from '@mendlog/query';
-import type { RequestedLevel } from '../../../protocol/record-service.js';
-import type { RequestCaller } from '../../../protocol/request-caller.js';
-import type { PartitionReadings } from './partition-readings.js';
+import type { RequestedLevel } from '../../../protocol/record-service.ts';
+import type { RequestCaller } from '../../../protocol/request-caller.ts';
+import type { PartitionReadings } from './partition-readings.ts';
 
 export interface SearchRequest {
   readonly query: string;

@@ -47,10 +47,10 @@ import {
   TopHits,
   wantsOldestFirst,
 } from '@mendlog/query';
-import { FilterDispatch } from './filter-dispatch.js';
-import { MergedReads } from './merged-reads.js';
-import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.js';
-import { compilerOf, detectionOn, type SearchRequest } from './search-request.js';
+import { FilterDispatch } from './filter-dispatch.ts';
+import { MergedReads } from './merged-reads.ts';
+import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.ts';
+import { compilerOf, detectionOn, type SearchRequest } from './search-request.ts';
 
 interface Span extends Row {
   /** The most segments that the span can have. */

@@ -1,7 +1,7 @@
 /** The error of a search whose range read has failed. A search covers many partitions, so it says which one. */
 
 import { type IndexRange, MendlogError, toMendlogError } from '@mendlog/core';
-import type { Uses } from '../../../replica/extension-host.js';
+import type { Uses } from '../../../replica/extension-host.ts';
 
 type Ranges = Uses<'ranges'>['ranges'];
 

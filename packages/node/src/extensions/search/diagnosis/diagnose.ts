@@ -15,12 +15,12 @@ import {
   type TimeTally,
   timeZoneNamed,
 } from '@mendlog/query';
-import { patternsIn, type QueryResult, type Searched } from '../procedures.js';
-import type { QueryScope } from '../query-scope.js';
-import type { Answer } from './answer.js';
-import { Evidence, without } from './evidence.js';
-import { fieldWarnings } from './field-warnings.js';
-import { missedWarnings, talliesOf, untimedWarnings, zoneWarnings } from './time-warnings.js';
+import { patternsIn, type QueryResult, type Searched } from '../procedures.ts';
+import type { QueryScope } from '../query-scope.ts';
+import type { Answer } from './answer.ts';
+import { Evidence, without } from './evidence.ts';
+import { fieldWarnings } from './field-warnings.ts';
+import { missedWarnings, talliesOf, untimedWarnings, zoneWarnings } from './time-warnings.ts';
 
 export interface Answered extends Pick<QueryResult, 'rows' | 'partitions' | 'next'> {
   /** The records behind the rows: the matches of a page, or for an aggregate their counts by partition. */

@@ -12,8 +12,8 @@ import {
   planQuery,
   type Reading,
 } from '@mendlog/query';
-import type { QueryScope } from '../query-scope.js';
-import type { Searched } from './findings.js';
+import type { QueryScope } from '../query-scope.ts';
+import type { Searched } from './findings.ts';
 
 interface Sample {
   readonly frames: PackedGroup;

@@ -11,8 +11,8 @@ import {
   TopHits,
   unknownField,
 } from '@mendlog/query';
-import type { Answer } from './answer.js';
-import { type Evidence, without } from './evidence.js';
+import type { Answer } from './answer.ts';
+import { type Evidence, without } from './evidence.ts';
 
 interface Lack extends FieldNeed {
   readonly needing: readonly string[];

@@ -15,8 +15,8 @@ import {
   timeZoneNamed,
   zoneWarning,
 } from '@mendlog/query';
-import type { Answer } from './answer.js';
-import type { Evidence } from './evidence.js';
+import type { Answer } from './answer.ts';
+import type { Evidence } from './evidence.ts';
 
 const UNTIMED = '_time_fallback:*';
 /** A filter for records whose time has no known zone. See `CompiledFormat.reports` for the bits of `_fit`. */

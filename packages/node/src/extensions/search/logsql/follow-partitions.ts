@@ -3,13 +3,13 @@
 import { MendlogError, RecentVersions, toMendlogError } from '@mendlog/core';
 import { QUERY_LIMITS } from '@mendlog/query';
 import { z } from 'zod';
-import { handleAdmitted } from '../../../api/calls/call-pipeline.js';
-import { paced, withinRateLimit } from '../../../api/calls/json-subscription.js';
-import { records } from '../../../api/calls/records/procedures.js';
-import { type TailEvent, type TailRow, takeTailEvent } from '../../../api/calls/records/tail-events.js';
-import type { Exchange } from '../../../api/http/log-body.js';
-import { StreamedResponse } from '../../../api/http/streamed-response.js';
-import { type QueryResult, search } from '../procedures.js';
+import { handleAdmitted } from '../../../api/calls/call-pipeline.ts';
+import { paced, withinRateLimit } from '../../../api/calls/json-subscription.ts';
+import { records } from '../../../api/calls/records/procedures.ts';
+import { type TailEvent, type TailRow, takeTailEvent } from '../../../api/calls/records/tail-events.ts';
+import type { Exchange } from '../../../api/http/log-body.ts';
+import { StreamedResponse } from '../../../api/http/streamed-response.ts';
+import { type QueryResult, search } from '../procedures.ts';
 
 export interface Following {
   /** A query whose pipes work on single records. */

@@ -3,7 +3,7 @@
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { ALL_TIME, amountOf, DURATION, NO_LIMIT, normalizeLogsql, QUERY_LIMITS, quote } from '@mendlog/query';
 import { z } from 'zod';
-import { isoTimeOf } from '../../../common/iso-time.js';
+import { isoTimeOf } from '../../../common/iso-time.ts';
 
 const SIGNED_DURATION = new RegExp(`^-?${DURATION}$`);
 const RELATIVE_TIME = new RegExp(`^(?:now|now-|-|)((?<!now)${DURATION})?$`);

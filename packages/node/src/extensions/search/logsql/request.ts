@@ -14,10 +14,10 @@ import {
   type Translation,
   translateLogsql,
 } from '@mendlog/query';
-import { type CallContext, handleAdmitted } from '../../../api/calls/call-pipeline.js';
-import type { Exchange } from '../../../api/http/log-body.js';
-import { type QueryResult, search } from '../procedures.js';
-import type { Parameters } from './parameters.js';
+import { type CallContext, handleAdmitted } from '../../../api/calls/call-pipeline.ts';
+import type { Exchange } from '../../../api/http/log-body.ts';
+import { type QueryResult, search } from '../procedures.ts';
+import type { Parameters } from './parameters.ts';
 
 /** A pipe of the request's query, with its text. */
 export type WrittenPipe = Pipe & { readonly text: string };

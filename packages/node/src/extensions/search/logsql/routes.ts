@@ -1,21 +1,21 @@
 /** Serves the read API of VictoriaLogs, for its Grafana data source, `vmalert` and `vlogscli`. */
 
 import { ERROR_CODES, MendlogError } from '@mendlog/core';
-import { admitRequest } from '../../../api/calls/call-pipeline.js';
-import { errorShapeOf } from '../../../api/calls/error-shape.js';
-import { methodNotAllowed } from '../../../api/http/find-route.js';
-import { hasBody } from '../../../api/http/json-body.js';
-import type { Exchange } from '../../../api/http/log-body.js';
-import { mediaTypeOf, readJsonBytes, unsupported } from '../../../api/http/request-body.js';
-import { refuse, sendJson } from '../../../api/http/rest-responses.js';
-import type { SendError, Subtree } from '../../../api/http/routes.js';
-import { search } from '../procedures.js';
-import { Parameters } from './parameters.js';
-import { LogsqlRequest } from './request.js';
-import { sendRows } from './rows.js';
-import { hits, statsQuery, statsQueryRange } from './series.js';
-import { sendArrivals, sendTail } from './tail.js';
-import { fieldNames, fieldValues, streamFieldNames, streamFieldValues, streams } from './values.js';
+import { admitRequest } from '../../../api/calls/call-pipeline.ts';
+import { errorShapeOf } from '../../../api/calls/error-shape.ts';
+import { methodNotAllowed } from '../../../api/http/find-route.ts';
+import { hasBody } from '../../../api/http/json-body.ts';
+import type { Exchange } from '../../../api/http/log-body.ts';
+import { mediaTypeOf, readJsonBytes, unsupported } from '../../../api/http/request-body.ts';
+import { refuse, sendJson } from '../../../api/http/rest-responses.ts';
+import type { SendError, Subtree } from '../../../api/http/routes.ts';
+import { search } from '../procedures.ts';
+import { Parameters } from './parameters.ts';
+import { LogsqlRequest } from './request.ts';
+import { sendRows } from './rows.ts';
+import { hits, statsQuery, statsQueryRange } from './series.ts';
+import { sendArrivals, sendTail } from './tail.ts';
+import { fieldNames, fieldValues, streamFieldNames, streamFieldValues, streams } from './values.ts';
 
 const FORM_TYPE = 'application/x-www-form-urlencoded';
 /** The release of VictoriaLogs whose API this is. The data source's health check compares it with the one it needs. */

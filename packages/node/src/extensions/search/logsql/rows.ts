@@ -2,11 +2,11 @@
 
 import { ALL_RECORDS, fieldUse, logsqlName, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
-import { withinRateLimit } from '../../../api/calls/json-subscription.js';
-import { StreamedResponse } from '../../../api/http/streamed-response.js';
-import { invalid } from './parameters.js';
-import type { LogsqlRequest, WrittenPipe } from './request.js';
-import { fieldNames } from './values.js';
+import { withinRateLimit } from '../../../api/calls/json-subscription.ts';
+import { StreamedResponse } from '../../../api/http/streamed-response.ts';
+import { invalid } from './parameters.ts';
+import type { LogsqlRequest, WrittenPipe } from './request.ts';
+import { fieldNames } from './values.ts';
 
 interface Format {
   readonly type: string;

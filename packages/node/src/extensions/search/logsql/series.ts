@@ -12,9 +12,9 @@ import {
   quote,
   type StatsPipe,
 } from '@mendlog/query';
-import { invalid, type Parameters } from './parameters.js';
-import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.js';
-import { HITS } from './values.js';
+import { invalid, type Parameters } from './parameters.ts';
+import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.ts';
+import { HITS } from './values.ts';
 
 const STEPS_MAX = 50_000;
 /** The limit of steps times series in `hits`, which also lists the steps without a match. */

@@ -1,12 +1,12 @@
 /** The routes that send rows as they arrive: `/select/logsql/tail`, and the console's. Both end only by rejecting. */
 
 import { isAggregate, type QueryRow } from '@mendlog/query';
-import type { TailEvent } from '../../../api/calls/records/tail-events.js';
-import type { Exchange } from '../../../api/http/log-body.js';
-import { followPartitions } from './follow-partitions.js';
-import { invalid, type Parameters } from './parameters.js';
-import type { LogsqlRequest } from './request.js';
-import { jsonLine } from './rows.js';
+import type { TailEvent } from '../../../api/calls/records/tail-events.ts';
+import type { Exchange } from '../../../api/http/log-body.ts';
+import { followPartitions } from './follow-partitions.ts';
+import { invalid, type Parameters } from './parameters.ts';
+import type { LogsqlRequest } from './request.ts';
+import { jsonLine } from './rows.ts';
 
 export async function sendTail(request: LogsqlRequest): Promise<never> {
   const { parameters, exchange, pipes } = request;

@@ -1,7 +1,7 @@
 /** The LogsQL routes that list names and values with their counts. A partition is a stream, whose one field is `partition`. */
 
 import { escapeRegex, quote } from '@mendlog/query';
-import type { LogsqlRequest } from './request.js';
+import type { LogsqlRequest } from './request.ts';
 
 interface Counted {
   readonly value: string;

@@ -3,9 +3,9 @@ import { MendlogError } from '@mendlog/core';
 import { ALL_TIME, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { expect, test } from 'vitest';
-import { diagnose } from '../../../../src/extensions/search/diagnosis/diagnose.js';
-import { Findings } from '../../../../src/extensions/search/diagnosis/findings.js';
-import type { QueryScope } from '../../../../src/extensions/search/query-scope.js';
+import { diagnose } from '../../../../src/extensions/search/diagnosis/diagnose.ts';
+import { Findings } from '../../../../src/extensions/search/diagnosis/findings.ts';
+import type { QueryScope } from '../../../../src/extensions/search/query-scope.ts';
 
 test('a result says so when the replicas fail before its warnings are found', async () => {
   const fail = () => Promise.reject(new MendlogError('UNAVAILABLE', 'no quorum'));

@@ -1,6 +1,6 @@
 // The cache of which partitions match a filter, which saves most queries the extra search for their warnings.
 import { expect, test } from 'vitest';
-import { Findings } from '../../../../src/extensions/search/diagnosis/findings.js';
+import { Findings } from '../../../../src/extensions/search/diagnosis/findings.ts';
 
 const searched = { key: 'k', window: { fromMs: 10, toMs: 20 }, head: 10_000 };
 

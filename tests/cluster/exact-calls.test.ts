@@ -75,7 +75,7 @@ test('options: every method refuses an unknown one, and changes nothing', async 
   const page = browser.partition(log.name);
   const methods: [string, object][] = [
     ...[...methodsOf(client, log)].filter(([name]) => name !== 'close' && name !== 'flush'),
-    ...['query', 'search'].map((name): [string, object] => [name, browser]),
+    ...['partition', 'query', 'search'].map((name): [string, object] => [name, browser]),
     ...Object.getOwnPropertyNames(Object.getPrototypeOf(page))
       .filter((name) => name !== 'constructor' && name !== 'head')
       .map((name): [string, object] => [`log.${name}`, page]),

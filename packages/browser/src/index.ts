@@ -437,7 +437,11 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
   const parts = { caller, modifier, order: new KeyOrder() };
   return {
     ...searchOver(caller),
-    partition: (name) => new BrowserPartition(name, parts),
+    partition(name, options = {}) {
+      // The client for Node.js takes a codec and a schema here, which must not be ignored.
+      checkNames('partition', options, new Set());
+      return new BrowserPartition(name, parts);
+    },
     close: () => caller.close(),
   };
 }

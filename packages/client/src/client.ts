@@ -79,20 +79,26 @@ export interface ClientOptions {
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
 }
 
-/** How a partition's values are stored: with a `codec`, or as JSON that a `schema` validates. */
-export type ValueOptions<T> =
-  | { readonly codec: Codec<T>; readonly schema?: never }
-  | { readonly schema: Schema<T>; readonly codec?: never };
+/** How a partition's values are stored and validated. */
+export interface ValueOptions<T> {
+  /** Converts values to bytes and back. Defaults to JSON. */
+  readonly codec?: Codec<T> | undefined;
+  /** Validates values before they are encoded, and after they are decoded. */
+  readonly schema?: Schema<T> | undefined;
+}
 
 /**
  * A client of a cluster. It connects to every node and batches concurrent calls, so create one and reuse it.
  */
 export interface Client extends AsyncDisposable {
-  /** Returns a partition handle. Values are JSON by default; pass a `codec`, or a `schema` to validate. */
+  /** Returns a partition handle. Values are JSON by default; pass a `codec` to change that, and a `schema` to validate. */
   partition<T = unknown>(name: string): Partition<T>;
   partition<T, Input>(
     name: string,
-    options: { readonly schema: SchemaWithInput<T, Input>; readonly codec?: never },
+    options: {
+      readonly schema: SchemaWithInput<T, Input>;
+      readonly codec?: Codec<unknown, NoInfer<T>> | undefined;
+    },
   ): Partition<T, Input>;
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */

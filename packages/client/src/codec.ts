@@ -48,44 +48,55 @@ export function encodeBorrowed<T>(codec: Codec<unknown, T>, value: T): Uint8Arra
   return bytes;
 }
 
-/** The `decode` of each JSON codec. */
-const jsonDecoders = new WeakSet<object>();
+/** Maps a `decode` that may lose part of a value, through JSON or a schema, to one that throws or keeps all of it. */
+const exactDecoders = new WeakMap<object, (bytes: Uint8Array) => unknown>();
 
 /**
  * JSON codec. A write is rejected if the value would not read back the same, as with a Map or NaN. With a schema, values
  * are parsed on both write and read, which also rejects a Date under `z.date()`, or a number that the schema multiplies.
  */
 export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
-  if (schema !== undefined && typeof schema?.parse !== 'function')
-    throw new MendlogError(
-      'BAD_REQUEST',
-      'schema has no parse() method: pass a zod schema, or { parse } with a function that returns the value or throws',
-    );
+  if (schema !== undefined) checkSchema(schema);
   const encode = asUtf8((value: T) => {
     if (schema === undefined) return exactJson(value);
-    const parsed = schema.parse(value);
-    if (types.isPromise(parsed))
-      throw new TypeError('the schema returned a promise; parse() must be synchronous');
-    const text = exactJson(parsed);
-    if (!isSameJson(text, JSON.stringify(parseStored(schema, text))))
-      throw new TypeError(
-        'the schema changes the value again when it is read; transform it before the write, or use a codec',
-      );
+    const text = exactJson(parseGiven(schema, value));
+    if (!isSameJson(text, JSON.stringify(parseStored(schema, JSON.parse(text), 'JSON'))))
+      throw changedAgain();
     return text;
   });
   const decode = (bytes: Uint8Array): T => {
     const value = JSON.parse(decoder.decode(bytes));
     return schema === undefined ? value : schema.parse(value);
   };
-  jsonDecoders.add(decode);
+  exactDecoders.set(decode, (bytes) => parseExactJson(decoder.decode(bytes)));
+  return { encode, decode };
+}
+
+/** Returns a codec that parses values before `codec` encodes them, and after it decodes them. */
+function withSchema<T>(codec: Codec<T>, schema: Schema<T>): Codec<T> {
+  checkSchema(schema);
+  const encode = (value: T): Uint8Array => {
+    const parsed = parseGiven(schema, value);
+    const bytes = Buffer.from(encodeBorrowed(codec, parsed));
+    if (typeof codec.decode !== 'function') return bytes;
+    const stored = codec.decode(Buffer.from(bytes));
+    const read = parseStored(schema, stored, 'codec');
+    // A codec may lose a type that the schema restores, and may encode one value differently each time.
+    const isSame = isDeepStrictEqual(read, stored) || isDeepStrictEqual(read, parsed);
+    if (isSame || bytes.equals(encodeBorrowed(codec, read))) return bytes;
+    throw changedAgain();
+  };
+  const decode = (bytes: Uint8Array): T => parseGiven(schema, codec.decode(bytes));
+  exactDecoders.set(decode, exactDecoders.get(codec.decode) ?? ((bytes) => codec.decode(bytes)));
   return { encode, decode };
 }
 
 /** Returns a codec for values that are written back. Its `decode` throws if that would round a number or drop a field. */
 export function forRewriting<T, Input>(codec: Codec<T, Input>): Codec<T, Input> {
-  if (!jsonDecoders.has(codec.decode)) return codec;
+  const decodeExactly = exactDecoders.get(codec.decode);
+  if (decodeExactly === undefined) return codec;
   const decode = (bytes: Uint8Array): T => {
-    const stored = parseExactJson(decoder.decode(bytes));
+    const stored = decodeExactly(bytes);
     const value = codec.decode(bytes);
     const field = droppedField(stored, value);
     if (field === undefined) return value;
@@ -96,7 +107,7 @@ export function forRewriting<T, Input>(codec: Codec<T, Input>): Codec<T, Input> 
   return { ...codec, decode };
 }
 
-/** Returns the path of a field of stored JSON that the schema's result lacks. */
+/** Returns the path of a field of a stored value that the schema's result lacks. */
 function droppedField(stored: unknown, parsed: unknown): string | undefined {
   if (typeof stored !== 'object' || typeof parsed !== 'object' || !stored || !parsed) return undefined;
   for (const [name, value] of Object.entries(stored)) {
@@ -115,9 +126,10 @@ export function codecOf<T>({
   readonly codec?: Codec<T> | undefined;
   readonly schema?: Schema<T> | undefined;
 }): Codec<T> {
-  const chosen = codec ?? jsonCodec(schema);
+  if (codec === undefined || codec === null) return jsonCodec(schema);
   // A program that only writes, or only reads, may omit the other method.
-  if (typeof chosen.encode === 'function' || typeof chosen.decode === 'function') return chosen;
+  if (typeof codec.encode === 'function' || typeof codec.decode === 'function')
+    return schema === undefined ? codec : withSchema(codec, schema);
   throw new MendlogError(
     'BAD_REQUEST',
     'codec has no encode() and decode() methods: pass textCodec, bytesCodec, jsonCodec() or an object with both',
@@ -129,13 +141,34 @@ function isSameJson(text: string, other: string | undefined): boolean {
   return text === other || (other !== undefined && isDeepStrictEqual(JSON.parse(text), JSON.parse(other)));
 }
 
-function parseStored<T>(schema: Schema<T>, text: string): T {
+function checkSchema(schema: Schema<unknown>): void {
+  if (typeof schema?.parse !== 'function')
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'schema has no parse() method: pass a zod schema, or { parse } with a function that returns the value or throws',
+    );
+}
+
+function parseGiven<T>(schema: Schema<T>, value: unknown): T {
+  const parsed = schema.parse(value);
+  if (types.isPromise(parsed))
+    throw new TypeError('the schema returned a promise; parse() must be synchronous');
+  return parsed;
+}
+
+function changedAgain(): TypeError {
+  return new TypeError(
+    'the schema changes the value again when it is read; transform it before the write, or use a codec',
+  );
+}
+
+function parseStored<T>(schema: Schema<T>, stored: unknown, through: 'JSON' | 'codec'): T {
   try {
-    return schema.parse(JSON.parse(text));
+    return schema.parse(stored);
   } catch (cause) {
     const issues = schemaIssues(cause);
     throw new TypeError(
-      `the value does not match the schema after a JSON round trip${issues ? ` (${issues})` : ''}`,
+      `the value does not match the schema after a ${through} round trip${issues ? ` (${issues})` : ''}`,
       { cause },
     );
   }

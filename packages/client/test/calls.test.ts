@@ -165,6 +165,7 @@ test.each([
   [{ schema: { '~standard': { validate: (value: unknown) => ({ value }) } } }, /^schema has no parse/],
   [{ schema: (value: unknown) => value }, /^schema has no parse/],
   [{ schema: null }, /^schema has no parse/],
+  [{ codec: textCodec, schema: null }, /^schema has no parse/],
   [{ codec: 'text' }, /^codec has no encode/],
   [{ codec: jsonCodec }, /^codec has no encode/],
 ])(

@@ -102,10 +102,11 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterFitnes
   if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';
   // Ignore a report from a node that itself lacks reliable links to a majority of these replicas.
   const isAvoidedBy = (other: string): boolean =>
-    countsAsCut(other, nodeId, cluster) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
+    countsAsCut({ from: other, to: nodeId }, [other, nodeId], cluster) &&
+    hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
   // If the other node has lost its quorum, the rest may only seem to reach it, because they notice later.
   const isMissed = (other: string): boolean =>
-    (cluster.hasLostQuorum?.(other) ? cluster.isCut(nodeId, other) : countsAsCut(nodeId, other, cluster)) &&
+    countsAsCut({ from: nodeId, to: other }, cluster.hasLostQuorum?.(other) ? [] : [nodeId], cluster) &&
     isReachedByTheRest(
       other,
       replicas.filter((id) => id !== nodeId),
@@ -116,15 +117,19 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterFitnes
 }
 
 /**
- * Whether a link is cut, or is broken and one of its ends has lost its quorum. The loss has already moved the
+ * Whether a link is cut, or is broken and one of `ends` has lost its quorum. The loss has already moved the
  * coordinator, which would otherwise move back until the link is cut. As in CutLinks, the report of a node that is
  * reconnecting does not count, because its links reopen one by one.
  */
-function countsAsCut(from: string, to: string, cluster: ClusterFitness): boolean {
+function countsAsCut(
+  { from, to }: { readonly from: string; readonly to: string },
+  ends: readonly string[],
+  cluster: ClusterFitness,
+): boolean {
   if (cluster.isCut(from, to)) return true;
   const report = cluster.conditionOf(from);
-  const hasLostQuorum = cluster.hasLostQuorum?.(from) || cluster.hasLostQuorum?.(to);
-  return hasLostQuorum === true && !report?.isReconnecting && isBroken(linkTo(report, to));
+  const hasLostQuorum = ends.some((end) => cluster.hasLostQuorum?.(end));
+  return hasLostQuorum && !report?.isReconnecting && isBroken(linkTo(report, to));
 }
 
 /**

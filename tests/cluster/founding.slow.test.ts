@@ -1,9 +1,10 @@
 // A new cluster begins only with all its nodes, and with their zones in effect.
-import { createNode } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { expect, test } from 'vitest';
+
+const SOON = { timeout: 30_000 };
 
 async function withTwoEmptyNodes() {
   const cluster = await BareCluster.start(3);
@@ -42,18 +43,41 @@ test('founding: goes ahead without a node that was removed from the peers', asyn
   expect(await cluster.client('n1').partition('accounts').append(1)).toMatchObject({ id: 1 });
 });
 
-test('founding: no zone holds two replicas once a node is ready', async () => {
-  const zoneOf = (id = '') => `zone${Number(id.slice(1)) % 3}`;
-  await using cluster = await BareCluster.start(6, {}, (options) =>
-    createNode({ ...options, zone: zoneOf(options.id) }),
-  );
-  await cluster.node('n1').ready();
+const ZONED: Record<string, Record<string, string | undefined>> = {
+  'two zones': { n1: 'east', n2: 'east', n3: 'west' },
+  'a node without a zone': { n1: undefined, n2: 'east', n3: 'east' },
+};
+
+test.each(Object.keys(ZONED))('founding: zones apply to the first write (%s)', async (name) => {
+  const zones = ZONED[name] ?? {};
+  await using cluster = await BareCluster.stopped(3, { replicationFactor: 2 });
+  await Promise.all(cluster.ids.map((id) => cluster.start(id, { zone: zones[id] })));
   const client = cluster.client('n1');
-  for (let i = 0; i < 20; i++) {
+  const { status } = await cluster.node('n1').service.health();
+  if (status === 'UP') expect((await client.cluster.status()).lastChange).toBeDefined();
+  const write = async (i: number): Promise<void> => {
     const orders = client.partition(`orders${i}`);
-    await orders.append(i);
-    expect(new Set((await orders.details())?.primaries.map(zoneOf)).size).toBe(3);
-  }
+    await (i % 2 === 0 ? orders.append(i) : orders.append(i, { idempotencyKey: 'once' }));
+    const holders = [];
+    for (const { id, service } of cluster.running)
+      if ((await service.summary())[0]?.partitions.some(({ partitionId }) => partitionId === `orders${i}`))
+        holders.push(zones[id]);
+    expect(new Set(holders).size).toBe(2);
+  };
+  await Promise.all(Array.from({ length: 20 }, (_, i) => write(i)));
+});
+
+test('founding: a cluster that restarts before its first write applies its zones', async () => {
+  await using cluster = await BareCluster.start(3, { replicationFactor: 2 });
+  await cluster.stopAll();
+  await cluster.startAll({ zone: 'east' }, ['n1', 'n2']);
+  const body = '{"partitionId":"orders","message":"tea"}';
+  const response = await fetch(`${cluster.urlOf('n1')}/api/write`, { method: 'POST', body });
+  expect(await response.text()).toContain('has not applied its zones');
+  const orders = cluster.client('n1').partition('orders');
+  await cluster.start('n3', { zone: 'west' });
+  await expect.poll(() => orders.put('key', 1), SOON).toBeDefined();
+  expect((await orders.details())?.primaries).toContain('n3');
 });
 
 test('founding: the first node of a grown cluster starts none after it has lost its disk', async () => {

@@ -79,6 +79,11 @@ export class BareCluster implements AsyncDisposable {
     }
   }
 
+  /** A cluster with a peer list, none of whose nodes has been started. */
+  static async stopped(count = 3, options: Partial<NodeOptions> = {}): Promise<BareCluster> {
+    return new BareCluster(await freePorts(count), options, createNode);
+  }
+
   /** A cluster without a peer list: the first node that is started founds it, and later ones wait to be added. */
   static empty(): BareCluster {
     return new BareCluster(

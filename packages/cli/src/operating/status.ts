@@ -121,6 +121,7 @@ function problems({
   failingTasks = [],
   isIndexCorrupt,
   unappliedZone,
+  isApplyingZones,
   awaitedPeers,
 }: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
@@ -143,6 +144,7 @@ function problems({
       ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
     ),
     ...(heldByKeys?.first ?? []).map((partition) => `retention of ${partition} is held back by a live key`),
+    ...(isApplyingZones ? ['holds writes until the zones are in effect'] : []),
     ...(unappliedZone === undefined
       ? []
       : [`its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`]),

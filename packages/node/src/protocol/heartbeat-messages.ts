@@ -74,6 +74,8 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, ReleaseFiel
   readonly layout: ClusterLayout;
   /** The responder runs the divergence detector and supports `verify`. */
   readonly hasFingerprints: boolean;
+  /** Set while the responder's cluster is new, and has yet to apply the responder's zone. */
+  readonly isApplyingZones?: true;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor: readonly string[];
   /** Set if some of the responder's pending hints hold writes at ANY, which no replica may have yet. */

@@ -92,6 +92,8 @@ export const NodeTotalsShape = z.object({
    * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.
    */
   unappliedZone: z.string().optional(),
+  /** Present while a new cluster applies its zones. Writes wait for that. */
+  isApplyingZones: z.literal(true).optional(),
   /** The peers that are up, but not yet connected with the node in both directions since its start. */
   awaitedPeers: z.array(z.string()).optional(),
   /** Present while the index is corrupt. The node rebuilds it. */

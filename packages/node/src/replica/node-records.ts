@@ -18,6 +18,7 @@ import {
 import { type ExpirySources, expiryOf } from '@mendlog/core/extensions';
 import type { WriteOptions } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.ts';
+import type { FoundingZones } from '../cluster/moves/founding-zones.ts';
 import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.ts';
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.ts';
 import { packWrite } from '../protocol/packed-writes.ts';
@@ -37,6 +38,7 @@ import { createTails, type Tails, type TailsOptions } from './tails/tails.ts';
 
 export interface NodeRecordsOptions extends TailsOptions {
   readonly recovery: TailsOptions['recovery'] & { expectFounded(): void };
+  readonly foundingZones: Pick<FoundingZones, 'whenApplied'>;
   readonly catalog: Catalog;
   readonly clocks: TailsOptions['clocks'] & ExpirySources['clocks'];
   readonly coordinator: NodeCoordinator;
@@ -53,7 +55,7 @@ export interface NodeRecordsOptions extends TailsOptions {
 const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails {
-  const { peers, catalog, coordinator, ranges, survey } = options;
+  const { peers, catalog, coordinator, ranges, survey, foundingZones } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
     if (nodeId === peers.self) return await writeHere(options, part, how, caller);
     const { write } = peers.connectionTo(nodeId).call.peer;
@@ -65,18 +67,20 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
     },
     readingOptions: async (partition) => catalog.entry(partition)?.options ?? {},
     write: (groups, how, caller = LOCAL_CALLER) =>
-      how.settles
-        ? coordinator.write(groups, how, caller)
-        : routeWrites(groups, {
-            runtime: options.runtime,
-            peers,
-            coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how, groups),
-            send: (nodeId, part) => send(nodeId, part, how, caller),
-          }),
+      foundingZones.whenApplied(() =>
+        how.settles
+          ? coordinator.write(groups, how, caller)
+          : routeWrites(groups, {
+              runtime: options.runtime,
+              peers,
+              coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how, groups),
+              send: (nodeId, part) => send(nodeId, part, how, caller),
+            }),
+      ),
 
-    appendOnce: options.appendOnce,
+    appendOnce: (append, caller) => foundingZones.whenApplied(() => options.appendOnce(append, caller)),
 
-    writeAll: (writes, caller) => options.serial().writeAll(writes, caller),
+    writeAll: (writes, caller) => foundingZones.whenApplied(() => options.serial().writeAll(writes, caller)),
     head: (partition, caller) => options.serial().head(partition, caller),
 
     async readKeys(queries, level, caller) {

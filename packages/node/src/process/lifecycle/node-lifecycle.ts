@@ -114,7 +114,9 @@ export async function startNode<Server extends NodeServer>(
     ...running.status(),
     limits: limitWarnings([...running.limits.latest, ...tailLimits()]),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
-    ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
+    ...(replica.foundingZones.isPending
+      ? { isApplyingZones: true as const }
+      : options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...awaitedPeers.status,
     ...expiringTokens(tokens),
     ...tokensWithoutSeparator(tokens),

@@ -5,6 +5,7 @@ import type { Level, WriteLevel } from '@mendlog/core/quorum';
 import { expectSupportedRelease, REQUEST_FIELDS } from '@mendlog/transport/previous-release';
 import { Catalog } from '../../cluster/catalog/catalog.ts';
 import { CatalogSync } from '../../cluster/catalog/catalog-sync.ts';
+import { FoundingZones } from '../../cluster/moves/founding-zones.ts';
 import { StoredMembership } from '../../cluster/moves/stored-membership.ts';
 import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.ts';
 import { TokenStore, tokenDiskOf } from '../../cluster/tokens/token-store.ts';
@@ -21,7 +22,7 @@ import { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import { LineageChecks } from '../../repair/recovery/lineage-checks.ts';
 import { RejoinGuard } from '../../repair/recovery/rejoin-guard.ts';
 import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.ts';
-import type { ReplicationContext } from './config.ts';
+import { canMove, type ReplicationContext } from './config.ts';
 
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   /**
@@ -42,6 +43,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly lineageChecks: LineageChecks | undefined;
   readonly rejoinGuard: RejoinGuard;
   readonly recovery: ReplicaRecovery;
+  readonly foundingZones: FoundingZones;
   readonly layoutRecorder: LayoutRecorder;
   readonly survey: PartitionSurvey;
   readonly load: ForegroundLoad;
@@ -179,6 +181,9 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     cluster: lineageChecks?.cluster,
     isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
   });
+  // A store that cannot take part in a move would wait for its zone for ever.
+  const zone = canMove(context) ? context.zone : undefined;
+  const foundingZones = new FoundingZones({ runtime, log, peers, view, zone, recovery, lineage });
   const layoutRecorder = new LayoutRecorder({ notes, layout, peers, isInSync, log });
   const levelOf: ClusterParts['levelOf'] = (partition, level) =>
     level ?? catalog.optionsOf(partition).consistency ?? context.consistency;
@@ -199,6 +204,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     lineageChecks,
     rejoinGuard,
     recovery,
+    foundingZones,
     layoutRecorder,
     survey,
     load,

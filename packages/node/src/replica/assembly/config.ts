@@ -26,6 +26,11 @@ export interface ReplicationConfig extends RequestSettings {
   readonly settings: NodeSettings;
 }
 
+/** Whether the node's storage supports membership changes. A custom one may not. */
+export function canMove({ store, notes }: ReplicationContext): boolean {
+  return store.supports.handover && notes.putMembership !== undefined;
+}
+
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
   readonly store: CompleteStore;
   /** The peer calls of the extensions. */

@@ -7,7 +7,6 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { layoutText, type NodeFacts } from '@mendlog/core/cluster';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { EpochProposer } from '../../cluster/moves/epoch-proposer.ts';
-import { FoundingZones } from '../../cluster/moves/founding-zones.ts';
 import { MembershipAdmin } from '../../cluster/moves/membership-admin.ts';
 import { MoveDriver } from '../../cluster/moves/move-driver.ts';
 import { plannedCopiesFrom } from '../../cluster/moves/move-sources.ts';
@@ -16,13 +15,12 @@ import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.ts';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
 import type { MemberReport } from '../../protocol/membership-messages.ts';
 import type { ClusterParts } from './cluster-parts.ts';
-import type { ReplicationContext } from './config.ts';
+import { canMove, type ReplicationContext } from './config.ts';
 import type { RepairParts } from './repair-parts.ts';
 import type { ServingParts } from './serving-parts.ts';
 
 export interface MoveParts {
   readonly membershipAdmin: MembershipAdmin;
-  readonly foundingZones: FoundingZones;
   readonly ownReport: () => MemberReport;
   /** Handles the announcement of a node that was started with `join`. Throws BAD_CONFIG. */
   onAnnounced(node: NodeFacts): void;
@@ -45,9 +43,9 @@ const ANNOUNCE_MS = 250;
 export function startMoveParts(
   parts: ReplicationContext & ClusterParts & RepairParts & ServingParts,
 ): MoveParts {
-  const { runtime, dial, log, kernel, metrics, self, seeds, keys, store, notes, incarnation } = parts;
+  const { runtime, dial, log, kernel, metrics, self, seeds, keys, store, incarnation } = parts;
   const { view, peers, placement, catalog, clocks, recovery, storedMembership, antiEntropy } = parts;
-  const { hints, catalogSync, tokenSync, purges, corruptRecords } = parts;
+  const { hints, catalogSync, tokenSync, purges, corruptRecords, foundingZones } = parts;
   const isInSync = (): boolean => recovery.greeting.votes;
   let isClosed = false;
   const waiting = new WaitingNodes(runtime);
@@ -77,9 +75,9 @@ export function startMoveParts(
     () => isClosed,
   );
 
-  const canMove = store.supports.handover && notes.putMembership !== undefined;
   const obstacleOf = (): string | undefined => {
-    if (!canMove) return 'has a custom store that does not support membership changes (docs/engines.md)';
+    if (!canMove(parts))
+      return 'has a custom store that does not support membership changes (docs/engines.md)';
     if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
     const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;
     return hasData
@@ -112,17 +110,7 @@ export function startMoveParts(
     ownReport,
     ownPlannedCopies: (move) => plannedCopiesFrom({ self, store, catalog }, view.current, move),
   });
-  // A store that cannot take part in a move would wait for its zone for ever.
-  const zone = canMove ? parts.zone : undefined;
-  const foundingZones = new FoundingZones({
-    runtime,
-    log,
-    peers,
-    view,
-    zone,
-    recovery,
-    admin: membershipAdmin,
-  });
+  foundingZones.start(membershipAdmin);
   const driver = new MoveDriver({
     runtime,
     view,
@@ -181,7 +169,6 @@ export function startMoveParts(
 
   return {
     membershipAdmin,
-    foundingZones,
     ownReport,
     watchMoves,
     onAnnounced(node) {

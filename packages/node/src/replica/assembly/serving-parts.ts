@@ -121,6 +121,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     hints,
     coordinator,
     ranges,
+    foundingZones: parts.foundingZones,
     appendOnce: (append, caller) => appendOnce(append, caller),
   });
   const changes = new PartitionChanges({

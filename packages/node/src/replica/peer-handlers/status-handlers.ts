@@ -85,6 +85,7 @@ export function statusHandlers(
         ...RESPONSE_FIELDS,
         hasErasers: replica.store.storesErasers || undefined,
         hasFingerprints: fingerprints !== undefined,
+        ...(replica.foundingZones.isOwnPending && { isApplyingZones: true }),
         hintsFor: hints.targets,
         ...(lossDigest !== undefined && { lossDigest }),
         ...(rate.override && { healingRate: rate.override }),

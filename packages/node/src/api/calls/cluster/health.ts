@@ -16,6 +16,17 @@ type NodeHealth = Health['nodes'][number] & Partial<NodeTotals>;
 type ReportedTotals = Pick<NodeHealth, keyof NodeTotals | 'isSilent'>;
 
 const TOTALS_TIMEOUT_MS = 1000;
+/** The fields that a node's report has only if the cluster is not UP. */
+const PROBLEMS = [
+  'disk',
+  'flushes',
+  'isSilent',
+  'clockAheadMs',
+  'corruptRecords',
+  'isIndexCorrupt',
+  'failingTasks',
+  'isApplyingZones',
+] as const;
 
 type HealthPeers = Pick<
   Peers,
@@ -89,14 +100,8 @@ export async function healthOf({
     !limits.some(isLimitReached) &&
     losses.length === 0 &&
     out.length === 0 &&
-    nodes.every(
-      ({ flushes, links = [] }) => flushes === undefined && links.every(({ state }) => state === 'up'),
-    ) &&
-    nodes.every(({ disk, isSilent, clockAheadMs, corruptRecords, isIndexCorrupt, failingTasks }) =>
-      [disk, isSilent, clockAheadMs, corruptRecords, isIndexCorrupt, failingTasks].every(
-        (problem) => problem === undefined,
-      ),
-    );
+    nodes.every(({ links = [] }) => links.every(({ state }) => state === 'up')) &&
+    nodes.every((node) => PROBLEMS.every((problem) => node[problem] === undefined));
   // Paused repair is not a fault, and must not fail a probe that expects UP.
   const isPaused = nodes.some(({ isRepairPaused, pausedJobs }) => isRepairPaused || pausedJobs !== undefined);
   const report = {

@@ -86,6 +86,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
 
     async load({ partition, packed, trimTo = 0 }) {
       expectNotBallots(partition);
+      await replica.foundingZones.whenApplied(async () => {});
       const frames = decodeItems(packed);
       if (frames.some((frame) => frameIsEraser(frame))) replica.peers.erasers.expect(replica.store);
       if (isSerialPartition(partition)) {

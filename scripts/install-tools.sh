@@ -67,7 +67,7 @@ base_images() {
 }
 
 # The release from which the tests of Docker and Kubernetes upgrade.
-previous_release=d24c9eb
+previous_release=ff76e69
 unpack_previous_release() {
   git cat-file -e $previous_release || die "the tests need the commit $previous_release: run git fetch --unshallow"
   mkdir "$cache/previous-release"

@@ -23,6 +23,7 @@ const format10 = await loadRelease('4378b67');
 const format11 = await loadRelease('bd029b3');
 const format12 = await loadRelease('86f51dd');
 const format13 = await loadRelease('c4149db');
+const format14 = await loadRelease('d24c9eb');
 const previous = await loadRelease(PREVIOUS_RELEASE);
 const PATIENT = { timeout: 20_000 };
 const today: Release = { createClient, createNode };
@@ -94,8 +95,6 @@ test.each([
   );
   expect(await service.health()).toMatchObject({ status: 'UP' });
   const ofToday = cluster.ids.find((id) => !old.includes(id)) ?? '';
-  const { nodes } = await cluster.node(ofToday).service.health();
-  expect(nodes.filter(({ kernel }) => kernel === undefined).map(({ id }) => id)).toEqual(old);
   const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
   expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
 });
@@ -191,16 +190,16 @@ test('previous release: a rolling upgrade under load fails no call, and loses no
   expect(storeIds()).toEqual(storeIdsBefore);
 }, 180_000);
 
-const UPGRADE_ADVICE = /runs a release before d24c9eb.*upgrade it \(docs\/upgrade\.md\)/;
-/** The releases that are refused at the handshake. c4149db has the protocol of its successor, and is refused later. */
-const OLDER_PROTOCOLS = Object.entries({
+const UPGRADE_ADVICE = /runs a release before ff76e69.*upgrade it \(docs\/upgrade\.md\)/;
+const OLDER = Object.entries({
   '1efed09': format8,
   '84d24d0': format9,
   '4378b67': format10,
   bd029b3: format11,
   '86f51dd': format12,
+  c4149db: format13,
+  d24c9eb: format14,
 });
-const OLDER = [...OLDER_PROTOCOLS, ['c4149db', format13] as const];
 
 function clientOf(release: Release, cluster: BareCluster): Client {
   return release.createClient({ nodes: cluster.running.map(({ url }) => url) });
@@ -243,9 +242,8 @@ test.each(OLDER)('release %s: its nodes are refused, and an upgrade loses nothin
     .toMatchObject({ status: 'DOWN', nodes: [{ status: 'UP' }, refused, refused] });
   for (const peer of ['n2', 'n3'])
     await expect.poll(advice, PATIENT).toContainEqual(expect.stringContaining(`"peer":"${peer}"`));
-  // Their calls are refused too: at the handshake, or else with a line for each caller.
-  if (old === format13) await expect.poll(advice, PATIENT).toHaveLength(4);
-  else await expect.poll(() => warnings, PATIENT).toContainEqual(expect.stringContaining('wrong-protocol'));
+  // Their calls are refused too.
+  await expect.poll(() => warnings, PATIENT).toContainEqual(expect.stringContaining('wrong-protocol'));
   await expect
     .poll(() => cluster.node('n2').service.health(), PATIENT)
     .toMatchObject({ nodes: [{ status: 'DOWN' }, { status: 'UP' }, { status: 'UP' }] });
@@ -255,7 +253,7 @@ test.each(OLDER)('release %s: its nodes are refused, and an upgrade loses nothin
     expect((await runMendlog(['status', '--cluster', url])).stdout).toMatch(UPGRADE_ADVICE);
   expect(await cluster.recordsOn('n1')).toBeLessThan(await cluster.recordsOn('n2'));
   // Each is logged once.
-  expect(advice()).toHaveLength(old === format13 ? 4 : 2);
+  expect(advice()).toHaveLength(2);
 
   await oldClient.close();
   await cluster.stopAll();
@@ -268,23 +266,20 @@ test.each(OLDER)('release %s: its nodes are refused, and an upgrade loses nothin
   if (token !== undefined) expect(await statusOf(url, token)).toBe(200);
 });
 
-test.each(OLDER_PROTOCOLS)(
-  'release %s: its clients are refused, and so are its nodes by a client',
-  async (_, old) => {
-    await using current = await BareCluster.start(1);
-    await using older = await BareCluster.start(1, {}, old.createNode);
-    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: current.urls });
-    for (const [release, nodes] of [
-      [old, [current.urlOf('n1')]],
-      [old, gateway.urls],
-      [today, [older.urlOf('n1')]],
-    ] as const) {
-      await using client = release.createClient({ nodes, timeoutMs: 1000 });
-      await expect(client.partition('log').append('refused')).rejects.toThrow(UPGRADE_ADVICE);
-    }
-    expect([await current.recordsOn('n1'), await older.recordsOn('n1')]).toEqual([0, 0]);
-  },
-);
+test.each(OLDER)('release %s: its clients are refused, and so are its nodes by a client', async (_, old) => {
+  await using current = await BareCluster.start(1);
+  await using older = await BareCluster.start(1, {}, old.createNode);
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: current.urls });
+  for (const [release, nodes] of [
+    [old, [current.urlOf('n1')]],
+    [old, gateway.urls],
+    [today, [older.urlOf('n1')]],
+  ] as const) {
+    await using client = release.createClient({ nodes, timeoutMs: 1000 });
+    await expect(client.partition('log').append('refused')).rejects.toThrow(UPGRADE_ADVICE);
+  }
+  expect([await current.recordsOn('n1'), await older.recordsOn('n1')]).toEqual([0, 0]);
+});
 
 test.each(OLDER)('release %s: a gateway refuses its nodes', async (_, old) => {
   await using cluster = await BareCluster.start(1, {}, old.createNode);
@@ -294,11 +289,8 @@ test.each(OLDER)('release %s: a gateway refuses its nodes', async (_, old) => {
   expect((await fetch(`${gateway.urls[0]}/readyz`)).status).toBe(503);
 });
 
-test.each([
-  ['86f51dd', format12],
-  ['c4149db', format13],
-])('joining: the previous release can be added, and %s neither joins nor is joined', async (_, old) => {
-  const releases: Record<string, Release> = { old, supported: previous };
+test('joining: the previous release can be added, and an older one neither joins nor is joined', async () => {
+  const releases: Record<string, Release> = { old: format14, supported: previous };
   await using cluster = await BareCluster.start(1, {}, (options) =>
     (releases[options.id] ?? today).createNode(options),
   );
@@ -308,19 +300,39 @@ test.each([
   const joiner = recordedWarnings();
   await cluster.start('old', { join: [cluster.urlOf('n1')], log: joiner.log });
   // A node that is refused at the handshake cannot announce itself, so only its own log says why.
-  if (old === format12) await expect.poll(joiner.advice, PATIENT).toHaveLength(1);
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow(
-    old === format12 ? 'old is not waiting to be added' : UPGRADE_ADVICE,
-  );
+  await expect.poll(joiner.advice, PATIENT).toHaveLength(1);
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('old is not waiting to be added');
 
   await using older = await BareCluster.start(1, {}, (options) =>
-    (options.id === 'n1' ? old : today).createNode(options),
+    (options.id === 'n1' ? format14 : today).createNode(options),
   );
-  older.protocols = ['mendlog.7'];
+  older.protocols = ['mendlog.9'];
   const { log, advice } = recordedWarnings();
   await older.start('new', { log });
   await expect.poll(advice, PATIENT).toHaveLength(1);
   expect(await older.ask('n1', ({ peer }) => peer.report.query({}))).toMatchObject({ waiting: [] });
+});
+
+test('release ff76e69: a serial partition and the idempotency keys of format 15 survive an upgrade of all nodes', async () => {
+  let release: Release = previous;
+  await using cluster = await BareCluster.start(3, {}, (options) => release.createNode(options));
+  const write = async () => {
+    await using client = clientOf(release, cluster);
+    const writes = [{ append: 'event' }, { put: 'k', value: 1, ifAbsent: true }];
+    const written = [
+      await client.partition('log').append('once', { idempotencyKey: 'a' }),
+      ...(await client.partition('state@serial').writeAll(writes, { idempotencyKey: 'b' })),
+    ];
+    return written.map((one) => one.version);
+  };
+  const versions = await write();
+  await cluster.stopAll();
+  release = today;
+  await cluster.startAll();
+  await cluster.allSeen();
+  expect(await write()).toEqual(versions);
+  expect(await cluster.contents('log', 'ALL')).toEqual(['once']);
+  expect(await cluster.contents('state@serial', 'ALL')).toEqual(['event', 'k=1']);
 });
 
 test('release c4149db: a record that it has erased stays erased', async () => {

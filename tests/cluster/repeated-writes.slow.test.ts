@@ -1,16 +1,18 @@
 // A repeated write to a serial partition is stored once (I41): in a browser, over HTTP, and during a rolling upgrade.
 
 import { createClient as createBrowserClient } from '@mendlog/browser';
+import { createClient } from '@mendlog/client';
 import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startCounting } from '@mendlog/test-support/partition-kinds';
 import { counters } from '@mendlog/test-support/records';
-import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE, type Release } from '@mendlog/test-support/releases';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 
 const previous = await loadRelease(PREVIOUS_RELEASE);
+const format14 = await loadRelease('d24c9eb');
 const { fetch } = globalThis;
 const add = (count: unknown = 0): number => Number(count) + 1;
 let cluster: BareCluster;
@@ -102,39 +104,29 @@ test.each(Object.entries(APPENDS))(
   },
 );
 
-test('upgrade: the owners of either release recognize a write of modify() that the other has stored', async () => {
-  const upgraded = new Set<string | undefined>(['n1']);
-  await using mixed = await BareCluster.start(3, {}, (options) =>
-    (upgraded.has(options.id) ? createNode : previous.createNode)(options),
-  );
-  // Each node owns some of these partitions. A later write takes each key out of the register.
-  const names = Array.from({ length: 12 }, (_, i) => `p${i}@serial`);
-  const send = (sequence: number) =>
-    mixed.withClient((client) =>
-      Promise.all(
-        names.map(async (name) => {
-          const idempotencyKey = `__mendlog.modify:${'a'.repeat(32)}:${sequence}`;
-          const write = { put: `k${sequence}`, value: 1, ifAbsent: true };
-          const [written] = await client.partition(name).writeAll([write], { idempotencyKey });
-          await client.partition(name).put('later', 1);
-          return written?.version;
-        }),
-      ),
-    );
-  const first = await send(1);
-  await mixed.stop('n1');
-  expect(await send(1)).toEqual(first);
-  const second = await send(2);
+test('upgrade: a write of modify() that an owner of format 14 has stored is recognized', async () => {
+  let release: Release = format14;
+  await using mixed = await BareCluster.start(3, {}, (options) => release.createNode(options));
+  const write = async () => {
+    await using client = release.createClient({ nodes: Object.values(mixed.urls) });
+    const idempotencyKey = `__mendlog.modify:${'a'.repeat(32)}:1`;
+    const partition = client.partition('p@serial');
+    const [written] = await partition.writeAll([{ put: 'k', value: 1, ifAbsent: true }], { idempotencyKey });
+    // A later write takes the key out of the register.
+    await partition.put('later', 1);
+    return written?.version;
+  };
+  const first = await write();
   await mixed.stopAll();
-  for (const id of mixed.ids) upgraded.add(id);
+  release = { createNode, createClient };
   await mixed.startAll();
   await mixed.allSeen();
-  expect(await send(2)).toEqual(second);
+  expect(await write()).toEqual(first);
 });
 
-/** Keeps the previous release from storing records of a partition, so that its batches are decided but not published. */
+/** Keeps d24c9eb from storing records of a partition, so that its batches are decided but not published. */
 function refusePublications(name: string): Disposable {
-  const { prototype } = previous.LmdbStore;
+  const { prototype } = format14.LmdbStore;
   const { apply } = prototype;
   return vi.spyOn(prototype, 'apply').mockImplementation(function (this: typeof prototype, ...args) {
     const [groups, hints] = args;
@@ -145,17 +137,13 @@ function refusePublications(name: string): Disposable {
   });
 }
 
-const NO_TALLY = { sum: 0, oldStage: 0 };
-type Tally = typeof NO_TALLY;
-
-test('upgrade: serial writes stay exact at every stage, and the shared registers are completed and removed', async () => {
-  const upgraded = new Set<string | undefined>();
+test('upgrade: serial writes stay exact while shared registers are completed and removed under owners of ff76e69', async () => {
+  const releases = new Map<string | undefined, Pick<Release, 'createNode'>>();
   const options = { reconciliation: { intervalMs: 500 }, retention: { intervalMs: 200 } };
   await using mixed = await BareCluster.start(3, options, (given) =>
-    (upgraded.has(given.id) ? createNode : previous.createNode)(given),
+    (releases.get(given.id) ?? format14).createNode(given),
   );
   await using oldClient = previous.createClient({ nodes: Object.values(mixed.urls), timeoutMs: 20_000 });
-  const newClient = mixed.client('n1');
   const sharedRecords = () =>
     Promise.all(
       mixed.services.map(async (service) => {
@@ -180,35 +168,12 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
   const names = Array.from({ length: 6 }, (_, i) => `p${i}@serial`);
   const versions = new Map<string, unknown>();
   let stages = 0;
-  const runStage = async () => {
+  const runStage = async (clients = [oldClient, oldClient]) => {
     stages++;
     const run = async (name: string) => {
-      const partitions = [oldClient, newClient].map((client) => client.partition(name));
-      // The previous client's `modify` fails if the owner changes under it, so its step must be safe to repeat.
-      const addOnce = ({ sum, oldStage } = NO_TALLY) => ({
-        sum: sum + Number(oldStage < stages),
-        oldStage: stages,
-      });
-      let isRepeated = false;
-      const countWithOld = (): Promise<{ value: Tally } | undefined> =>
-        oldClient
-          .partition<Tally>(name)
-          .modify('shared', addOnce)
-          .catch((error: Error) => {
-            if (!error.message.includes('outcome unknown')) throw error;
-            isRepeated = true;
-            return countWithOld();
-          });
-      const results = await Promise.all([
-        countWithOld(),
-        newClient
-          .partition<Tally>(name)
-          .modify('shared', (tally = NO_TALLY) => ({ ...tally, sum: tally.sum + 1 })),
-      ]);
-      const sums = new Set(results.map((result) => result?.value.sum));
-      // A repeated step may see the other client's write as well as its own.
-      if (!isRepeated) expect(sums).toEqual(new Set([2 * stages - 1, 2 * stages]));
-      expect(await newClient.partition(name).get('shared')).toMatchObject({ value: { sum: 2 * stages } });
+      const partitions = clients.map((client) => client.partition(name));
+      const results = await Promise.all(partitions.map((partition) => partition.modify('shared', add)));
+      expect(new Set(results.map((result) => result?.value))).toEqual(new Set([2 * stages - 1, 2 * stages]));
       // The write of this stage is new. Those of all earlier stages are repeated.
       for (const stage of counters(1, stages))
         for (const partition of partitions) {
@@ -225,37 +190,46 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
     await Promise.all(names.map(run));
   };
   const upgrade = async (id: string) => {
-    upgraded.add(id);
+    await mixed.stop(id);
+    releases.set(id, { createNode });
     await mixed.start(id);
-    await mixed.allSeen();
   };
 
   await runStage();
-  for (const id of ['n1', 'n2']) {
-    await mixed.stop(id);
-    await runStage();
-    await upgrade(id);
-    await runStage();
-  }
-  expect(await sharedRecords()).not.toContain(0);
-  await mixed.stop('n3');
+  // Nodes of ff76e69 own shared registers until they have seen every peer upgraded, and n3 stays down.
+  await mixed.stopAll();
+  for (const id of ['n1', 'n2']) releases.set(id, previous);
+  await Promise.all([mixed.start('n1'), mixed.start('n2')]);
+  await eventually('a write', () =>
+    oldClient
+      .partition('probe@serial')
+      .append(1)
+      .then(Boolean, () => false),
+  );
   await runStage();
+  expect(await sharedRecords()).not.toContain(0);
   // Unlike a scan, a get does not ask the owner, which would complete the batch.
   expect(await stranded.get('k')).toBeUndefined();
 
   // The registers move while they are in use.
-  await using counting = startCounting(
-    names.flatMap((name) => [oldClient.partition(name), newClient.partition(name)]),
-  );
+  await using counting = startCounting(names.map((name) => oldClient.partition(name)));
   await counting.progress();
-  await upgrade('n3');
-  await runStage();
+  releases.set('n3', { createNode });
+  await mixed.start('n3');
+  const clients = [oldClient, mixed.client('n3')];
+  for (const id of ['n1', 'n2']) {
+    await runStage(clients);
+    await mixed.allSeen();
+    await counting.progress();
+    await upgrade(id);
+  }
+  await mixed.allSeen();
   await eventually('the shared partition to be empty', sharedRecords, (counts) =>
     counts.every((count) => count === 0),
   );
   await counting.progress();
   expect(await counting.stop()).toEqual([]);
-  await runStage();
+  await runStage(clients);
 
   expect(await stranded.get('k')).toMatchObject({ value: 1 });
   const completed = ['decided', 'k=1', 'published'];
@@ -267,13 +241,4 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
     expect(appended.map(Number)).toEqual(counters(1, stages));
   }
   expect(await sharedRecords()).toEqual([0, 0, 0]);
-
-  // A node of the previous release would own partitions by registers that the others no longer read.
-  await mixed.stop('n3');
-  mixed.wipe('n3');
-  upgraded.delete('n3');
-  await mixed.start('n3');
-  const health = async () => await (await fetch(`${mixed.urlOf('n1')}/api/health`)).text();
-  await expect.poll(health, { timeout: 30_000 }).toContain("the cluster's upgrade is complete");
-  expect((await fetch(`${mixed.urlOf('n3')}/readyz?synced=true`)).ok).toBe(false);
 }, 180_000);

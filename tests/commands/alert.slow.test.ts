@@ -329,7 +329,7 @@ test(
 );
 
 test(
-  'alert: each webhook has its own state, and the first takes over that of the previous release',
+  'alert: each webhook has its own state, and the first takes over that of an earlier release',
   async () => {
     await using cluster = await startCluster({ nodes: 1 });
     using chat = await startWebhook();

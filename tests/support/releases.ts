@@ -22,7 +22,7 @@ interface Bundle extends Release {
 }
 
 /** The release whose nodes, gateways and clients work with this build. */
-export const PREVIOUS_RELEASE = 'd24c9eb';
+export const PREVIOUS_RELEASE = 'ff76e69';
 
 /** Call at the top of a test file. */
 export async function loadRelease(commit: string): Promise<Bundle> {

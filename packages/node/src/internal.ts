@@ -17,3 +17,4 @@ export type { OpenSideFile } from './process/lifecycle/side-files.ts';
 export { startProofTask } from './process/lifecycle/verified-times-task.ts';
 export { unpackOutcomes } from './protocol/packed-outcomes.ts';
 export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.ts';
+export { stateKeyOf } from './quorum/key-register.ts';

@@ -132,7 +132,6 @@ function simulate(world: World, scenario: Scenario): Promise<void> {
 async function runCluster(world: World, scenario: Scenario): Promise<void> {
   world.count(scenario.healing);
   world.count(`${scenario.node.replicationFactor} replicas`);
-  if (scenario.upgradeMs !== undefined) world.count('upgrade');
   const { scheduler } = world;
   const cluster = new Cluster(world, scenario);
   const monitors = new Monitors(cluster);

@@ -116,8 +116,6 @@ export interface Scenario {
   readonly blocked: readonly (readonly [string, string])[];
   /** The share of conditional writes and `head()` calls that a node sends to a random member instead of the owner. */
   readonly rivalRate?: number;
-  /** Until this virtual time, heartbeats name no release, as in a rolling upgrade. Each node ends that up to 30% later. */
-  readonly upgradeMs?: number | undefined;
   /** Extra network latency that applies for the whole run. */
   readonly latency: Partial<Latency> | undefined;
   /** A minority of nodes whose clocks are wrong by days. */
@@ -437,7 +435,6 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       areHintsSafe: false,
       wrongClocks: [],
       clockSkewMs: random.of([0, base.clockSkewMs]),
-      upgradeMs: random.chance(0.3) ? random.between(300, 3000) : undefined,
       epilogue: base.epilogue === 'minority down' ? base.epilogue : 'no epilogue',
     };
     if (base.members === undefined && random.chance(0.25)) return { ...scenario, epilogue: 'restore of all' };

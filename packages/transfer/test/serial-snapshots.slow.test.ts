@@ -155,7 +155,7 @@ test('backup: does not reuse a range that it has read only up to its head', asyn
   }
 });
 
-test('log: gives up after 200 rounds if the owner pins no head, like one of the previous release', async () => {
+test('log: gives up after 200 rounds if the owner pins no head', async () => {
   const scanned: number[] = [];
   const log = new SerialLog({
     partition: NAME,

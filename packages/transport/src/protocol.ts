@@ -3,11 +3,10 @@
  * common one, so consecutive releases are compatible. A release has two: between nodes and gateways, the same messages
  * travel in lanes (link/link.ts).
  */
-import { PREVIOUS_LINK_PROTOCOL, PREVIOUS_PROTOCOL } from './previous-release.ts';
 
-export const PROTOCOLS: readonly string[] = ['mendlog.11', PREVIOUS_PROTOCOL];
+export const PROTOCOLS: readonly string[] = ['mendlog.11'];
 
-const LINK_PROTOCOLS: readonly string[] = ['mendlog.12', PREVIOUS_LINK_PROTOCOL];
+const LINK_PROTOCOLS: readonly string[] = ['mendlog.12'];
 export const PEER_PROTOCOLS: readonly string[] = [...LINK_PROTOCOLS, ...PROTOCOLS];
 
 /** The header of the handshake's response in which a node gives its ID. */

@@ -13,7 +13,6 @@ import {
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.ts';
-import { errorIn } from './previous-release.ts';
 import {
   CLOCK_ID,
   CONDITION_ID,
@@ -320,8 +319,7 @@ export class ServedConnection implements SocketEvents {
 
   #refuse(call: ServedCall, thrown: unknown): void {
     try {
-      const { protocol, toErrorShape } = this.#options;
-      this.#respond(call, refusal(call.id, errorIn(protocol, toErrorShape(thrown))));
+      this.#respond(call, refusal(call.id, this.#options.toErrorShape(thrown)));
     } catch {
       this.#respond(call, refusal(call.id, { code: 'INTERNAL', message: 'the error could not be sent' }));
     }

@@ -6,8 +6,6 @@ import { CACHE, type Enclosure } from './enclosure.ts';
 /** The sources of the release from which the tests upgrade. */
 export const PREVIOUS_RELEASE = join(CACHE, 'previous-release');
 export const BASE_IMAGE = 'node:26-bookworm-slim';
-/** The name in the previous release's Dockerfile. The tests give it the same image. */
-const PREVIOUS_BASE_IMAGE = 'node:24-bookworm-slim';
 const RUST_IMAGE = 'rust:1.100-slim-bookworm';
 /** Set ENGINE_DATA to a directory to keep the built layers between runs. */
 const { ENGINE_DATA = 'docker' } = process.env;
@@ -35,7 +33,7 @@ export async function buildImages(enclosure: Enclosure): Promise<void> {
   await enclosure.run(`
     docker image inspect debian-with-node >/dev/null || docker import ${CACHE}/base-image/root.tar debian-with-node
     docker image inspect ${RUST_IMAGE} >/dev/null || docker import ${CACHE}/rust-image/root.tar ${RUST_IMAGE}
-    docker build --tag ${BASE_IMAGE} --tag ${PREVIOUS_BASE_IMAGE} --file Dockerfile.base ${CACHE}/image-npm
+    docker build --tag ${BASE_IMAGE} --file Dockerfile.base ${CACHE}/image-npm
     docker build --tag mendlog:previous --file ${PREVIOUS_RELEASE}/ops/Dockerfile ${PREVIOUS_RELEASE}
     docker build --tag mendlog:current --file ${ROOT}/ops/Dockerfile ${ROOT}`);
 }

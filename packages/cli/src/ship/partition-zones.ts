@@ -104,13 +104,7 @@ export class PartitionZones {
     const input = { partitionId, timeZone: this.#timeZone };
     this.#known.delete(partitionId);
     const options = await this.#pool
-      .request(
-        partitionId,
-        async ({ call: { partitions } }) =>
-          // The previous release lacks the first call.
-          (await partitions.adoptTimeZone.mutate(input).catch(unlessNotFound)) ??
-          (await partitions.create.mutate(input)),
-      )
+      .request(partitionId, ({ call }) => call.partitions.adoptTimeZone.mutate(input))
       .catch((thrown: unknown) => {
         if (toMendlogError(thrown).code !== 'CONFLICT') throw thrown;
         return { ...before, timeZone: UTC };

@@ -1,13 +1,15 @@
 /** The cluster's own partitions. They are replicated like any partition, but are not listed, and tokens cannot reach them. */
 import { MendlogError } from '../errors/mendlog-error.ts';
-import { companionOf, isSerialPartition, placedAs } from '../record/partition-name.ts';
+import { companionOf, isSerialPartition } from '../record/partition-name.ts';
 import { CONSUMERS_PARTITION } from './consumers/consumer-names.ts';
 import { IDEMPOTENCY_PARTITION } from './idempotency-keys.ts';
 
-/** Holds the registers of all serial partitions in store format 14, and until all nodes of a cluster have left that. */
+/** Holds the registers of all serial partitions in store format 14. */
 export const BALLOTS_PARTITION = '__mendlog.ballots';
+const BALLOTS = namesOfKind(BALLOTS_PARTITION);
+const USED_KEYS = namesOfKind(IDEMPOTENCY_PARTITION);
 /** The names for which `holdsBallots()` is true, as a JSON schema for the OpenAPI document. */
-export const BALLOTS_NAMES = { pattern: '^__mendlog\\.ballots(?:\\.[^@]+)?$' };
+export const BALLOTS_NAMES = { pattern: BALLOTS.source };
 
 /** The companion that holds a serial partition's register. */
 export const ballotsOf = (partition: string): string => companionOf(partition, BALLOTS_PARTITION);
@@ -18,17 +20,17 @@ export function companionsOf(partition: string): string[] {
   return isSerialPartition(partition) ? [ballotsOf(partition), usedKeysOf(partition)] : [];
 }
 
-/** Whether the name is that of a shared partition, or of a companion of its kind. Every write asks this. */
-function isOfKind(name: string, shared: string): boolean {
-  return name.startsWith(shared) && (name === shared || placedAs(name) !== name);
+/** Matches the name of a shared partition, and those of the companions of its kind. */
+function namesOfKind(shared: string): RegExp {
+  return new RegExp(`^${shared.replace('.', '\\.')}(?:\\.[^@]+)?$`);
 }
 
 export function holdsBallots(name: string): boolean {
-  return isOfKind(name, BALLOTS_PARTITION);
+  return BALLOTS.test(name);
 }
 
 export function holdsUsedKeys(name: string): boolean {
-  return isOfKind(name, IDEMPOTENCY_PARTITION);
+  return USED_KEYS.test(name);
 }
 
 export function isInternalPartition(name: string): boolean {

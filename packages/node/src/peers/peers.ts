@@ -19,7 +19,6 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
 import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
-import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import { PEER_PROTOCOLS } from '@mendlog/transport/protocol';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
@@ -132,7 +131,6 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly #ticks: Task;
   readonly #aliveListeners: ((nodeId: string) => void)[] = [];
   readonly #heartbeatListeners: HeartbeatListener[] = [];
-  readonly #upgraded = new Set<string>();
   #announced = false;
   #ticksSinceAnnounced = 0;
   readonly #timeouts: FailureTimeouts;
@@ -230,11 +228,6 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.#aliveListeners.push(listener);
   }
 
-  /** Whether every peer has said, since this process started, that it runs this release. */
-  get areAllUpgraded(): boolean {
-    return this.nodeIds.every((node) => node === this.self || this.#upgraded.has(node));
-  }
-
   onHeartbeat(listener: HeartbeatListener): void {
     this.#heartbeatListeners.push(listener);
   }
@@ -306,8 +299,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** Says how to upgrade a node whose release is too old to be a peer. Undefined for any other node. */
   upgradeAdviceFor(nodeId: string): string | undefined {
-    const peer = this.#peers.get(nodeId);
-    const refusal = peer?.refusal ?? peer?.connection.refusal;
+    const refusal = this.#peers.get(nodeId)?.connection.refusal;
     return refusal?.details.refused === 'release' ? refusal.message : undefined;
   }
 
@@ -478,7 +470,6 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       });
       peer.refusal = undefined;
       if (heartbeat.node !== peer.id) return;
-      expectSupportedRelease(heartbeat);
       this.#options.onResponse?.(heartbeat);
       if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
       this.#options.admit?.(heartbeat);
@@ -486,7 +477,6 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       this.fitness.reported(peer, heartbeat, sentMs);
       peer.detector.responded();
       this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
-      this.#upgraded[heartbeat.release === undefined ? 'delete' : 'add'](peer.id);
       for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
     } catch (error) {
       // Rejections must be logged. Timeouts are handled by deadAfterMs.

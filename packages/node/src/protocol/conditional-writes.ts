@@ -33,7 +33,6 @@ export const ConditionalWritesInput = z.strictObject({
     .max(LIMITS.conditionalWritesMax),
 });
 
-/** The previous release ignores `pin`, and so returns all records or none. */
 export const LastRecordsInput = z.object({
   partition: PartitionId,
   after: Counter,

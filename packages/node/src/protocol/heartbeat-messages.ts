@@ -10,7 +10,6 @@ import type {
   RateOverride,
   StorePosition,
 } from '@mendlog/core/repair';
-import type { ReleaseFields } from '@mendlog/transport/previous-release';
 import type { EpochResponse } from './membership-messages.ts';
 
 /**
@@ -33,8 +32,10 @@ export interface Acknowledgement extends ApplyResult {
 }
 
 /** The sender's description of itself in a heartbeat request. */
-export interface HeartbeatRequest extends HandshakeRequest, LineageFields, ReleaseFields {
+export interface HeartbeatRequest extends HandshakeRequest, LineageFields {
   readonly node: string;
+  /** See previous-release.ts. */
+  readonly release?: number | undefined;
   /** A random process ID, different after each start. */
   readonly process?: string | undefined;
   /** The sender's listen address, for error messages. */
@@ -51,8 +52,10 @@ export interface ClusterPause {
 }
 
 /** The response to a heartbeat. */
-export interface Heartbeat extends HandshakeResponse, LineageFields, ReleaseFields {
+export interface Heartbeat extends HandshakeResponse, LineageFields {
   readonly node: string;
+  /** See previous-release.ts. */
+  readonly release?: number | undefined;
   /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
   /** The responder's wall clock and trusted time. */

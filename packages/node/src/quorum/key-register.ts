@@ -122,12 +122,17 @@ export function stateKeyOf(name: string, ballot: Version): string {
 }
 
 /** Whether the error says that a later ballot has started. */
-export function isReplaced({ code, message }: MendlogError): boolean {
-  return code === 'OVERLOADED' && message === REPLACED;
+export function isReplaced({ details }: MendlogError): boolean {
+  return details.isReplaced === true;
 }
 
-const REPLACED = 'another append with this idempotency key is in flight; retry later';
-
+/** Only the caller of a keyed append gets this message. The owner of a serial partition takes over again. */
 export function replaced(): MendlogError {
-  return new MendlogError('OVERLOADED', REPLACED);
+  return new MendlogError(
+    'OVERLOADED',
+    'another append with this idempotency key is in flight; retry later',
+    {
+      details: { isReplaced: true },
+    },
+  );
 }

@@ -3,7 +3,6 @@ import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, peerToken } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { REQUEST_FIELDS } from '@mendlog/transport/previous-release';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -16,7 +15,7 @@ test('addressee: a node keeps its store when a heartbeat remembers that of anoth
   const stateOf = (id: string) => cluster.ask(id, ({ peer }) => peer.heartbeat.query({}));
   const [n1, n2, n3] = await Promise.all([stateOf('n1'), stateOf('n2'), stateOf('n3')]);
   const seen = { storeId: n3.storeId, generation: 0, run: 'run', number: 1 };
-  const store = { node: 'n1', storeId: n1.storeId, votes: true, seen, ...REQUEST_FIELDS };
+  const store = { node: 'n1', storeId: n1.storeId, votes: true, seen };
   const beat = (to: string) => cluster.ask('n2', ({ peer }) => peer.heartbeat.query({ to, store }));
   await expect(beat('n3')).rejects.toMatchObject({ code: 'UNREACHABLE' });
   expect((await stateOf('n2')).storeId).toBe(n2.storeId);

@@ -1,4 +1,4 @@
-// The previous release and this one read some lines differently. This one may not trust the earlier block summaries.
+// Release d24c9eb and this one read some lines differently. This one may not trust the earlier block summaries.
 import { type Client, createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { loadRelease, type Release } from '@mendlog/test-support/releases';
@@ -41,7 +41,7 @@ async function answers(client: Client): Promise<unknown[]> {
   return found;
 }
 
-test('summaries: blocks of the previous release give the answers of new ones, also to an erasure', async () => {
+test('summaries: blocks of d24c9eb give the answers of new ones, also to an erasure', async () => {
   using old = temporaryFolder();
   using fresh = temporaryFolder();
   await withNode(previous, old.path, write);

@@ -55,7 +55,6 @@ export class Cluster {
       };
       return new Machine({
         hidesCondition: scenario.blocked.length > 0,
-        upgradeMs: scenario.upgradeMs && scenario.upgradeMs * (1 + 0.3 * world.randomOf('upgrade').unit()),
         world,
         network,
         node,

@@ -44,7 +44,6 @@ export interface MachineOptions {
    * Nodes that reach different peers then keep coordinating the same partition at once.
    */
   readonly hidesCondition: boolean;
-  readonly upgradeMs: number | undefined;
   readonly world: World;
   readonly network: Network;
   readonly node: NodeOptions;
@@ -76,14 +75,11 @@ export class Machine {
   blockStore: BlockStore | undefined;
   /** While true, `start` does nothing, so the end of a fault cannot restart the node. */
   isHeldDown = false;
-  /** Until this virtual time, the node's heartbeat responses name no release, like those of the previous one. */
-  upgradeMs: number;
   readonly #options: MachineOptions;
 
   constructor(options: MachineOptions) {
     this.id = options.node.id;
     this.disk = new Disk(options.world);
-    this.upgradeMs = options.upgradeMs ?? 0;
     this.#options = options;
   }
 
@@ -220,19 +216,13 @@ export class Machine {
   }
 
   #editHeartbeats(handlers: NodeHandlers['peer']): void {
-    const { world, hidesCondition } = this.#options;
+    if (!this.#options.hidesCondition) return;
     const { heartbeat } = handlers;
-    if (!hidesCondition && this.upgradeMs === 0) return;
     Object.assign(handlers, {
-      heartbeat: async (...call: Parameters<typeof heartbeat>) => {
-        // The cluster may refuse a new node of the previous release.
-        if (this.node !== undefined && this.node.replica.peers.view.standing !== 'member') this.upgradeMs = 0;
-        return {
-          ...(await heartbeat(...call)),
-          ...(hidesCondition && { condition: undefined }),
-          ...(world.scheduler.nowMs < this.upgradeMs && { release: undefined }),
-        };
-      },
+      heartbeat: async (...call: Parameters<typeof heartbeat>) => ({
+        ...(await heartbeat(...call)),
+        condition: undefined,
+      }),
     });
   }
 

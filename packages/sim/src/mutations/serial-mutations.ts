@@ -195,14 +195,7 @@ const BUGS: readonly Mutation[] = [
     breaks: 'the first takeover after an upgrade starts with an empty register',
     change: { condition: 'true' },
     invariants: ['I34', 'I35'],
-    script: 'a register that moves keeps the batch that only one replica has',
-  },
-  {
-    name: 'closing-not-checked',
-    breaks: 'an owner uses a ballot in the shared partition although the register has moved',
-    change: { condition: 'true' },
-    invariants: ['I34'],
-    script: 'a ballot that starts in the shared partition after its closing is not used',
+    script: 'a register that moves keeps the batch that is not yet published',
   },
   {
     name: 'published-over-gap',

@@ -1,73 +1,47 @@
 /** Scripts of a serial partition's register: its move in an upgrade, and restores that set it apart from the records. */
-import { BALLOTS_PARTITION, ballotsOf, usedKeysOf } from '@mendlog/core/extensions';
+import { decodePacked, draftOf, encodeDrafts, encodeFrame, packItems, type Version } from '@mendlog/core';
+import {
+  BALLOTS_PARTITION,
+  ballotsOf,
+  emptyBatch,
+  encodeBatchState,
+  usedKeysOf,
+} from '@mendlog/core/extensions';
+import { stateKeyOf } from '@mendlog/node/internal';
 import { snapshotOf } from '../faults/fault.ts';
 import { checkRestore } from '../invariants/serial-restore.ts';
+import type { SerialClient } from '../workloads/serial-client.ts';
 import type { World } from '../world/world.ts';
 import { HEALING_CALLS } from './replica-steps.ts';
-import { NO_HEALING, required, type ScriptedCluster, type Scripts } from './scripted-cluster.ts';
+import { NO_HEALING, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 import {
   append,
+  clientOf,
   expectOk,
-  holdMentions,
   mentions,
   put,
   refusal,
   refusePublishing,
   refuseStores,
-  releaseToPropose,
   SERIAL,
-  STORES,
-  startRivals,
   startSerial,
   TRIMMED_SERIAL,
 } from './serial-steps.ts';
 
 export const REGISTER_SCRIPTS: Scripts = {
-  async 'a register that moves keeps the batch that only one replica has'(world) {
-    const { s, atA, atB, end } = await startRivals(world, UPGRADING);
-    const endRefusal = refusePublishing(s, 'bc', 'unpublished');
-    required((await atA.write(put('key', 'unpublished'))).outcome === 'unknown', 'the batch was published');
-    await upgrade(s);
-    await atB.write(append('next'));
-    endRefusal();
-    await end();
-  },
-
-  async 'a ballot that starts in the shared partition after its closing is not used'(world) {
-    const { s, atA, atB, end } = await startRivals(world, UPGRADING);
-    const held = s.holdIf(
-      'c',
-      'requests',
-      ['peer.heads', ...STORES],
-      (input): boolean => held.count === 0 && mentions(input, BALLOTS_PARTITION),
-    );
-    const late = atB.write(put('key', 'late'));
-    await s.until("b's ballot is held", () => held.count > 0);
-    await upgrade(s);
-    await expectOk(atA.write(append('moved')));
-    held.release();
-    await late;
-    await atA.write(append('next'));
-    await end();
+  async 'a register that moves keeps the batch that is not yet published'(world) {
+    const { s, client } = await startWithSharedBatch(world, SERIAL);
+    await expectOk(client.write(append('next')));
+    await expectValues(s, client, 'shared,next');
   },
 
   async 'a drop just after an upgrade does not bring back the shared register'(world) {
-    const { s, atA, atB, end } = await startRivals(world, { ...UPGRADING, partitions: [TRIMMED_SERIAL] });
-    // The sweeper cannot list the shared partition, so the register stays there.
-    const endRefusal = s.intercept('abc', ['peer.listKeys'], (serve, input) =>
-      mentions(input, TRIMMED_SERIAL) ? serve() : Promise.reject(refusal()),
-    );
-    const held = holdMentions(s, 'responses', ['peer.keys'], 'slow-key');
-    const late = atA.write({ writes: [{ key: 'slow-key', value: 'late', expected: null }] });
-    await s.until('the evaluation is held', () => held.count > 0);
-    await upgrade(s);
-    await expectOk(atB.write(put('slow-key', 'new')));
-    await atB.partition.drop();
-    await releaseToPropose(s, held, 'late', BALLOTS_PARTITION);
-    await late;
-    await expectOk(atA.write(append('next')));
-    endRefusal();
-    await end();
+    const { s, client } = await startWithSharedBatch(world, TRIMMED_SERIAL);
+    await expectOk(client.write(append('dropped')));
+    await client.partition.drop();
+    await proposeInShared(s, TRIMMED_SERIAL, 'late', 2);
+    await expectOk(client.write(append('next')));
+    await expectValues(s, client, 'next');
   },
 
   async 'a restored register that is ahead of the records publishes nothing'(world) {
@@ -100,15 +74,39 @@ export const REGISTER_SCRIPTS: Scripts = {
   },
 };
 
-const UPGRADING = { upgradeMs: Number.POSITIVE_INFINITY };
-
-/** Ends the upgrade, and waits until a knows that the shared partition is closed. */
-async function upgrade(s: ScriptedCluster): Promise<void> {
-  required(s.monitors.ledger.all(BALLOTS_PARTITION).length > 0, 'the shared partition is not in use');
-  for (const machine of s.cluster.machines) machine.upgradeMs = 0;
-  await s.until('the shared partition is closed', () =>
-    s.node('a').replica.catalog.exists(BALLOTS_PARTITION),
+/** Starts a cluster as format 14 may leave it: a partition's first batch is decided in the shared partition. */
+async function startWithSharedBatch(world: World, name: string) {
+  const s = await ScriptedCluster.start(world, 'abc', { partitions: [name] });
+  // The sweeper cannot list the shared partition, so the register stays there.
+  s.intercept('abc', ['peer.listKeys'], (serve, input) =>
+    mentions(input, name) ? serve() : Promise.reject(refusal()),
   );
+  await proposeInShared(s, name, 'shared', 0);
+  return { s, client: clientOf(s, 1) };
+}
+
+/** Starts a ballot in the shared partition, and proposes an append that follows a head. */
+async function proposeInShared(s: ScriptedCluster, name: string, value: string, head: number): Promise<void> {
+  const store = async (key: string, bytes: Uint8Array): Promise<Version> => {
+    const drafts = [draftOf({ key, value: bytes })];
+    const groups = decodePacked(encodeDrafts([{ partition: BALLOTS_PARTITION, drafts, floor: 0 }]));
+    const [outcome] = await s.node('a').replica.coordinator.write(groups, { level: 'ALL' });
+    const { firstCounter: counter, origin } = required(outcome?.ok && outcome, `${key} is not stored`);
+    return { counter, origin };
+  };
+  const ballot = await store(name, new Uint8Array());
+  const version = { counter: head + 1, origin: ballot.origin };
+  const run = packItems(name, [encodeFrame({ version, timeMs: 1, value: Buffer.from(value) })]);
+  await store(stateKeyOf(name, ballot), encodeBatchState({ ...emptyBatch(head), runs: [run] }));
+}
+
+async function expectValues(
+  s: ScriptedCluster,
+  { partition }: SerialClient,
+  expected: string,
+): Promise<void> {
+  const found = await Array.fromAsync(partition.scan(), ({ value }) => value);
+  s.expect('I34', found.join() === expected, `the partition has [${found}] instead of [${expected}]`);
 }
 
 /** Backs up a and c now. `restore` backs up b, which must be ahead of them only in `ahead`, and restores all three. */

@@ -111,12 +111,8 @@ export function refuseStores(
 }
 
 /** Lets a held evaluation go on, and waits until a register has its proposal, which contains a text. */
-export async function releaseToPropose(
-  s: ScriptedCluster,
-  held: HeldCalls,
-  text: string,
-  register = ballotsOf(s.cluster.scenario.partitions[0] ?? ''),
-): Promise<void> {
+export async function releaseToPropose(s: ScriptedCluster, held: HeldCalls, text: string): Promise<void> {
+  const register = ballotsOf(s.cluster.scenario.partitions[0] ?? '');
   held.release();
   await s.until('the write is proposed', () =>
     s.monitors.ledger.all(register).some(({ frame }) => Buffer.from(frame).includes(text)),

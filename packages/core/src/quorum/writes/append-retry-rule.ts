@@ -120,7 +120,7 @@ export function mayHaveStored(error: MendlogError): boolean {
   return isOutcomeUnknown(error) && error.details.lookupError === undefined;
 }
 
-/** Whether settling has shown that an attempt is missing, or the node is of the previous release and cannot tell. */
+/** Whether settling has shown that an attempt is missing. */
 export function isMissing({ code }: MendlogError): boolean {
   return code === 'NOT_FOUND';
 }

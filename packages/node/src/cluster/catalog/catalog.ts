@@ -25,7 +25,7 @@ import {
   type PartitionOptions,
   type ProposedEntry,
 } from '@mendlog/core/cluster';
-import { BALLOTS_PARTITION, companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
+import { companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { MembershipView } from '../../peers/membership-view.ts';
@@ -91,11 +91,6 @@ export class Catalog {
   /** The partition's own replication factor, if it has one. A companion has that of its partition. */
   factorOf(partition: string): number | undefined {
     return this.optionsOf(placedAs(partition)).replicationFactor;
-  }
-
-  /** Whether the shared partition of registers is closed (extensions/conditional-writes/shared-ballots.ts). */
-  get haveRegistersMoved(): boolean {
-    return this.exists(BALLOTS_PARTITION);
   }
 
   /** The retention rules as this node knows them, which may be stale. */

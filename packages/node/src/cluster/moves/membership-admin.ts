@@ -16,7 +16,6 @@ import {
   withMove,
 } from '@mendlog/core/cluster';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
-import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { CommonParts } from '../../peers/common-parts.ts';
@@ -30,7 +29,7 @@ import { summed } from './move-sources.ts';
 interface MembershipAdminOptions extends NetworkPorts, CommonParts<'peers' | 'view'> {
   readonly keys: readonly ConnectionKey[];
   readonly proposer: EpochProposer;
-  readonly catalog: { existing(): CatalogEntry[]; readonly haveRegistersMoved: boolean };
+  readonly catalog: { existing(): CatalogEntry[] };
   readonly ownReport: () => MemberReport;
   readonly ownPlannedCopies: (move: Pick<Move, 'to' | 'gone'>) => PlannedCopy[];
 }
@@ -134,8 +133,8 @@ export class MembershipAdmin {
   }
 
   /**
-   * Checks a node before it is added. Rejects with UNAVAILABLE if it does not respond at its announced URL, with
-   * BAD_CONFIG if its release is too old, and with NOT_FOUND if it is not waiting to be added.
+   * Checks a node before it is added. Rejects with UNAVAILABLE if it does not respond at its announced URL, and with
+   * NOT_FOUND if it is not waiting to be added.
    */
   async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
     const [key, ...otherKeys] = this.#options.keys;
@@ -152,7 +151,6 @@ export class MembershipAdmin {
     } finally {
       connection.close();
     }
-    expectSupportedRelease(heartbeat, this.#options.catalog.haveRegistersMoved);
     // A node that an aborted change has removed may still be listed as waiting, as announcements expire with a delay.
     if ((heartbeat.membership?.epoch ?? 0) > 0)
       throw new MendlogError(

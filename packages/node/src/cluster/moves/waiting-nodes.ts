@@ -3,7 +3,6 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { MEMBERS_MAX, type NodeFacts } from '@mendlog/core/cluster';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
-import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../../common/log.ts';
@@ -56,7 +55,6 @@ export class Announcer {
       await Promise.any(
         this.#connections.map(async (connection) => {
           await connection.waitUntilOpen(CONNECT_MS);
-          expectSupportedRelease(await connection.call.peer.heartbeat.query({}));
           await connection.call.peer.announce.mutate(facts);
         }),
       );

@@ -1,13 +1,12 @@
 /**
  * Finds and stores one ballot's idempotency keys. They are in a companion of the partition. The shared partition of keys
- * has them during a rolling upgrade, and keeps those from before it, or from a restore, until they expire.
+ * keeps those of format 14, or from a restore, until they expire.
  */
 import { MendlogError, toMendlogError, type Version } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION, type StoredKey, usedKeysOf } from '@mendlog/core/extensions';
 import type { OwnerPorts } from './owner-ports.ts';
 
 interface KeysOfBallot {
-  readonly isShared: boolean;
   readonly sharedKeysUntilMs: number | undefined;
   /** Whether the partition has had this version. Undefined if that is not known. */
   hasHad(version: Version): boolean | undefined;
@@ -24,12 +23,7 @@ export class KeyHomes {
     this.#ports = ports;
     this.#partition = partition;
     this.#ballot = ballot;
-    this.#home = ballot.isShared ? IDEMPOTENCY_PARTITION : usedKeysOf(partition);
-  }
-
-  /** Whether every owner would find a key of `modify()` in its slot. The previous release would not. */
-  get hasSlots(): boolean {
-    return !this.#ballot.isShared;
+    this.#home = usedKeysOf(partition);
   }
 
   /** Resolves to undefined if the key is unused, and to the error of a failed read. */
@@ -37,9 +31,9 @@ export class KeyHomes {
     name: string,
     how: { readonly isFreedByDrop: boolean },
   ): Promise<StoredKey | undefined | MendlogError> {
-    const { isShared, sharedKeysUntilMs = 0 } = this.#ballot;
+    const { sharedKeysUntilMs = 0 } = this.#ballot;
     const own = await this.#readIn(this.#home, name, how);
-    if (own !== undefined || isShared || this.#ports.stampMs() >= sharedKeysUntilMs) return own;
+    if (own !== undefined || this.#ports.stampMs() >= sharedKeysUntilMs) return own;
     return await this.#readIn(IDEMPOTENCY_PARTITION, name, how);
   }
 

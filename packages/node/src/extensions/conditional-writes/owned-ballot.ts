@@ -104,10 +104,6 @@ export class OwnedBallot {
     return owned;
   }
 
-  get isShared(): boolean {
-    return this.#ballot.isShared;
-  }
-
   get sharedKeysUntilMs(): number | undefined {
     return this.#state.sharedKeysUntilMs;
   }
@@ -115,7 +111,7 @@ export class OwnedBallot {
   /** Whether the next request needs a new ballot. */
   get isOver(): boolean {
     const isRestored = this.#ports.restores().at(-1)?.fromMs !== this.#state.checkedRestoreMs;
-    return this.#isRetired || isRestored || (this.isShared && this.#ports.registers.haveMoved);
+    return this.#isRetired || isRestored;
   }
 
   /** Whether the partition has had this version, even if its record is gone. Undefined if that is not known. */
@@ -182,10 +178,10 @@ export class OwnedBallot {
       return;
     }
     const state = {
+      ...this.#state,
       ...(await this.#usedKeys.carry(batch, requests)),
+      isImported: undefined,
       origins: originsAbove(this.#state.origins, this.#head, this.#ports.origin),
-      sharedKeysUntilMs: this.sharedKeysUntilMs,
-      checkedRestoreMs: this.#state.checkedRestoreMs,
     };
     // @mutation publish-while-deciding
     await this.#decide(state);
@@ -207,11 +203,11 @@ export class OwnedBallot {
       );
     const origins = originsAbove([], 0, IMPORTED_ORIGIN);
     const state = {
+      ...this.#state,
       ...batch,
       head: Math.max(batch.head, this.#head),
       origins,
       ...keysAreShared(this.#ports),
-      checkedRestoreMs: this.#state.checkedRestoreMs,
     };
     await this.#decide(state);
     const [records] = state.runs;
@@ -269,11 +265,9 @@ export class OwnedBallot {
       !isImported &&
       ports.majorityOf(partition) > 1
     ) {
-      // While registers are shared, a node may run the previous release, which could not read the exact cause.
-      const cause = this.isShared ? 'outdated files' : 'restored backups';
       // @mutation hole-not-reported
       if (await mayHaveHole(ports, { partition, head: this.#head, isLastBatchWhole, completeToMs }))
-        ports.reportLoss(cause, partition, { toMs });
+        ports.reportLoss('restored backups', partition, { toMs });
     }
     this.#state = { ...this.#state, checkedRestoreMs: toMs };
   }

@@ -69,7 +69,8 @@ export class RegisterStores {
     this.readKeys = sharedKeyReads(parts.coordinator);
   }
 
-  view(partition: string): StoreView {
+  /** The level is that of `first()`. */
+  view(partition: string, level: 'ONE' | 'QUORUM' = 'QUORUM'): StoreView {
     const view = {
       counter: 0,
       put: async (key: string, value: string | Uint8Array) => {
@@ -84,7 +85,7 @@ export class RegisterStores {
       },
       first: async (prefix: string, except?: readonly string[]) => {
         const page = (after: string | undefined) =>
-          this.#parts.records.entries(partition, { prefix, except, after, limit: 1 }, 'QUORUM');
+          this.#parts.records.entries(partition, { prefix, except, after, limit: 1 }, level);
         for await (const { frames } of cursorPages(page)) {
           if (frames[0] === undefined) continue;
           view.counter = Math.max(view.counter, frameCounter(frames[0]));

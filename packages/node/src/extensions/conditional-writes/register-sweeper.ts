@@ -62,8 +62,8 @@ export class RegisterSweeper {
    * stay, for a repeated `modify()`. If its replicas may change, they go too, and every node learns both watermarks.
    */
   async remove(partition: string, { mayMove }: { readonly mayMove: boolean }): Promise<void> {
-    const { ports, owners, stores, catalog, entries, changes, shared } = this.#parts;
-    if (catalog.exists(partition) || !(await shared.isClosedByNow())) return;
+    const { ports, owners, stores, catalog, entries, changes } = this.#parts;
+    if (catalog.exists(partition)) return;
     const [ballots, keys] = [ballotsOf(partition), usedKeysOf(partition)];
     // The companions are read first, so that these counters cover nothing of a later write.
     const heads = await Promise.all([ports.readHead(ballots), ports.readHead(keys)]);
@@ -89,8 +89,7 @@ export class RegisterSweeper {
 
   /** Empties every register that holds records, in the state of any ballot. The replicas must agree. */
   async emptyAll(): Promise<void> {
-    const { peers, shared } = this.#parts;
-    if (!(await shared.isClosedByNow())) return await this.#emptyIn(BALLOTS_PARTITION);
+    const { peers } = this.#parts;
     await this.#moveShared();
     const ask = (node: string) => peers.connectionTo(node).call.peer.emptyRegisters.mutate(undefined);
     await Promise.all(peers.nodeIds.map((node) => (node === peers.self ? this.emptyHere() : ask(node))));
@@ -118,12 +117,12 @@ export class RegisterSweeper {
   async #sweep(): Promise<void> {
     const { store, catalog, shared } = this.#parts;
     const isDue = shared.isClosed ? !shared.isEmpty : store.head(BALLOTS_PARTITION) > 0;
-    if (isDue && this.#leads(BALLOTS_PARTITION) && (await shared.close())) {
+    if (isDue && this.#leads(BALLOTS_PARTITION)) {
       await this.#moveShared();
       await shared.noteEmpty();
     }
     await this.#settleRestored();
-    if (++this.#sweeps % SWEEPS_PER_SEARCH > 0 || !shared.isClosed) return;
+    if (++this.#sweeps % SWEEPS_PER_SEARCH > 0) return;
     for (const partition of this.#companions().map(placedAs))
       if (
         !catalog.exists(partition) &&
@@ -142,9 +141,11 @@ export class RegisterSweeper {
     await forEachConcurrently([...unchecked], PARALLEL_REGISTERS, async (home) => {
       const partition = placedAs(home);
       try {
-        const state = await ports.registers.highestIn(home, partition);
-        const hasRecords = store.head(partition) > store.trimmedTo(partition);
-        if (hasRecords && state?.checkedRestoreMs !== fromMs) await settle(partition);
+        if (store.head(partition) > store.trimmedTo(partition)) {
+          // Each start asks this again. Any one replica's state proves a check, so no other node is needed for it.
+          const state = await ports.registers.highestIn(home, partition, 'ONE');
+          if (state?.checkedRestoreMs !== fromMs) await settle(partition);
+        }
         unchecked.delete(home);
       } catch (thrown) {
         reportUnlessCoded(runtime, 'serial-registers', thrown);
@@ -155,6 +156,7 @@ export class RegisterSweeper {
   /** Moves all registers out of the shared partition. It tries each, and then rejects if one has failed. */
   async #moveShared(): Promise<void> {
     const { stores, shared } = this.#parts;
+    await shared.close();
     await shared.announceClosing();
     const failures: unknown[] = [];
     for await (const keys of stores.keys(BALLOTS_PARTITION, ''))

@@ -22,9 +22,7 @@ import type { SharedBallots } from './shared-ballots.ts';
 
 export interface SerialBallot extends Ballot<BatchState> {
   readonly store: StoreView;
-  /** Whether the ballot is in the shared partition, as during a rolling upgrade. */
-  readonly isShared: boolean;
-  /** Whether the register has come from there just now. */
+  /** Whether the register has come from the shared partition just now. */
   readonly isMoved?: boolean;
   /** Whether no replica had an intact copy of the highest state. `found` is then null. */
   readonly isLost: boolean;
@@ -46,20 +44,9 @@ export class SerialRegisters {
     this.#shared = shared;
   }
 
-  /** Whether a ballot in the shared partition should give way to one in the companion. */
-  get haveMoved(): boolean {
-    return this.#shared.isClosed;
-  }
-
   /** Starts a ballot, which ends all earlier ones. */
   async takeOver(partition: string): Promise<SerialBallot> {
-    const shared = this.#shared;
-    if (!(await shared.close())) {
-      const ballot = await this.#takeOverIn(BALLOTS_PARTITION, partition);
-      // Either this node learns of the closing now, or the ballot is seen by whoever moves the register.
-      // @mutation closing-not-checked
-      if (!(await shared.isClosedByNow())) return ballot;
-    }
+    await this.#shared.close();
     const own = await this.#takeOverIn(ballotsOf(partition), partition);
     // @mutation shared-register-ignored
     if (own.found !== null || own.isLost || !(await this.#isInShared(partition))) return own;
@@ -72,26 +59,28 @@ export class SerialRegisters {
 
   /** Whether the partition may have a register. If not, no batch of it is in flight. */
   async mayExist(partition: string): Promise<boolean> {
-    const has = (home: string) => this.#stores.view(home).get(partition).then(Boolean, isUnreadable);
-    if (!this.#shared.isEmpty && (await has(BALLOTS_PARTITION))) return true;
-    return (await this.#shared.isClosedByNow()) && (await has(ballotsOf(partition)));
+    if (!this.#shared.isEmpty && (await this.#isIn(BALLOTS_PARTITION, partition))) return true;
+    return await this.#isIn(ballotsOf(partition), partition);
   }
 
   /** Reads the highest state without a takeover, although it may be undone. */
   async highest(partition: string): Promise<BatchState | null> {
-    const shared = this.#shared;
-    const own = (await shared.isClosedByNow()) ? await this.highestIn(ballotsOf(partition), partition) : null;
-    return own ?? (shared.isEmpty ? null : await this.highestIn(BALLOTS_PARTITION, partition));
+    const own = await this.highestIn(ballotsOf(partition), partition);
+    return own ?? (this.#shared.isEmpty ? null : await this.highestIn(BALLOTS_PARTITION, partition));
   }
 
-  highestIn(home: string, partition: string): Promise<BatchState | null> {
-    return new KeyRegister<BatchState>(this.#stores.view(home), partition, CODEC).highest();
+  highestIn(home: string, partition: string, level?: 'ONE'): Promise<BatchState | null> {
+    return new KeyRegister<BatchState>(this.#stores.view(home, level), partition, CODEC).highest();
   }
 
   async #isInShared(partition: string): Promise<boolean> {
     if (this.#shared.isEmpty) return false;
     await this.#shared.announceClosing();
-    return await this.#stores.view(BALLOTS_PARTITION).get(partition).then(Boolean, isUnreadable);
+    return await this.#isIn(BALLOTS_PARTITION, partition);
+  }
+
+  #isIn(home: string, partition: string): Promise<boolean> {
+    return this.#stores.view(home).get(partition).then(Boolean, isUnreadable);
   }
 
   async #takeOverIn(home: string, partition: string): Promise<SerialBallot> {
@@ -99,8 +88,7 @@ export class SerialRegisters {
     let isLost = false;
     const first: RegisterStore['first'] = (prefix) =>
       store.first(prefix).catch(async (thrown: unknown) => {
-        // The previous release could not read the report of such a loss.
-        if (!isUnreadable(thrown) || !this.#shared.isClosed) throw thrown;
+        if (toMendlogError(thrown).code !== 'READ_TIMEOUT') throw thrown;
         const lost = (await this.#stores.lostKeys(home)).filter((key) => key.startsWith(prefix));
         const intact = await store.first(prefix, lost);
         isLost = lost.some((key) => intact === undefined || key < (readFrame(intact).key ?? ''));
@@ -121,7 +109,7 @@ export class SerialRegisters {
     const register = new KeyRegister<BatchState>({ ...store, first: firstUnretired }, partition, CODEC);
     const ballot = await register.takeOver();
     const deleteStatesAfter = (key: string) => this.#stores.deleteAll(home, `${partition}/`, key);
-    return { ...ballot, store, isShared: home === BALLOTS_PARTITION, isLost, deleteStatesAfter };
+    return { ...ballot, store, isLost, deleteStatesAfter };
   }
 }
 

@@ -39,7 +39,7 @@ import type { OwnerPorts } from './owner-ports.ts';
 import { outcomeUnknown } from './partition-owner.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 
-export interface SerialWritesOptions extends Uses<'catalog' | 'peers' | 'placement' | 'records' | 'levelOf'> {
+export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly owners: PartitionOwners;
   readonly ports: Pick<OwnerPorts, 'runtime' | 'publish'>;
   readonly registerNameOf: (key: Pick<KeyedAppend, 'partition' | 'token' | 'key'>) => string;
@@ -108,15 +108,10 @@ export class SerialWrites {
     const { partition, token } = write;
     const nameOf = (one: string) => this.#options.registerNameOf({ partition, token, key: one });
     const given = slotPositionOf(key);
-    const position = given && {
-      slot: nameOf(given.slot),
-      sequence: given.sequence,
-      ownName: () => nameOf(key),
-    };
-    // Such a key is then stored only in its slot, which saves two hashes.
-    if (position !== undefined && this.#options.catalog.haveRegistersMoved)
-      return { name: `${position.slot}:${position.sequence}`, hash: '', position };
-    return { name: nameOf(key), hash: hashOf(write), batchHash, position };
+    if (given === undefined) return { name: nameOf(key), hash: hashOf(write), batchHash };
+    // Such a key is stored only in its slot, which saves two hashes.
+    const position = { slot: nameOf(given.slot), sequence: given.sequence, ownName: () => nameOf(key) };
+    return { name: `${position.slot}:${position.sequence}`, hash: '', position };
   }
 
   /**

@@ -2,7 +2,7 @@
  * Tracks the retirement of the one partition in which store format 14 keeps all registers. Its catalog entry says how far
  * that has got, so that all nodes agree, and remember it:
  *
- *   no entry   in use, because a node may run the previous release
+ *   no entry   open: a node that has not seen every peer upgraded from format 14 may run ballots there
  *   an entry   closed: a takeover there gives up, and each register moves to its companion (register-sweeper.ts)
  *   retention  empty: nobody reads it any more, and what arrives late is trimmed
  */
@@ -12,38 +12,34 @@ import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import type { Uses } from '../../replica/extension-host.ts';
 
 export class SharedBallots {
-  readonly #parts: Uses<'peers' | 'catalog' | 'entries'>;
-  #closing: Promise<unknown> | undefined;
+  readonly #parts: Uses<'catalog' | 'entries'>;
+  #closing: Promise<void> | undefined;
 
-  constructor(parts: Uses<'peers' | 'catalog' | 'entries'>) {
+  constructor(parts: Uses<'catalog' | 'entries'>) {
     this.#parts = parts;
   }
 
   get isClosed(): boolean {
-    return this.#parts.catalog.haveRegistersMoved;
+    return this.#parts.catalog.exists(BALLOTS_PARTITION);
   }
 
   get isEmpty(): boolean {
     return this.#parts.catalog.optionsOf(BALLOTS_PARTITION).retention !== undefined;
   }
 
-  /** Tries to close it, if every node has been upgraded. Resolves to whether it is closed. */
-  async close(): Promise<boolean> {
-    const { peers, entries } = this.#parts;
-    if (this.isClosed || !peers.areAllUpgraded) return this.isClosed;
-    this.#closing ??= Promise.allSettled([
-      entries.change(BALLOTS_PARTITION, async (before) =>
-        before?.exists ? undefined : createdEntry(before, {}),
-      ),
-    ]).then(() => (this.#closing = undefined));
+  /** Resolves once it is closed. Rejects like a change of the catalog. */
+  async close(): Promise<void> {
+    if (this.isClosed) return;
+    const { entries } = this.#parts;
+    this.#closing ??= entries
+      .change(BALLOTS_PARTITION, async (before) => (before?.exists ? undefined : createdEntry(before, {})))
+      .catch(async (thrown: unknown) => {
+        // Another node may have closed it at the same time.
+        await entries.refresh([BALLOTS_PARTITION]);
+        if (!this.isClosed) throw thrown;
+      })
+      .finally(() => (this.#closing = undefined));
     await this.#closing;
-    return this.isClosed;
-  }
-
-  /** Like `isClosed`, but true after any node's `announceClosing()`. */
-  async isClosedByNow(): Promise<boolean> {
-    if (!this.isClosed) await this.#parts.entries.refresh([BALLOTS_PARTITION]);
-    return this.isClosed;
   }
 
   /** Makes sure that a majority knows of the closing. No ballot that starts there afterwards is used. */

@@ -17,7 +17,7 @@ import {
 } from '@mendlog/core/extensions';
 import type { KeyHomes } from './key-homes.ts';
 
-type Ports = Pick<KeyHomes, 'read' | 'put' | 'hasSlots'>;
+type Ports = Pick<KeyHomes, 'read' | 'put'>;
 
 /** The number of slots that are remembered after a flush. */
 export const KNOWN_SLOTS_MAX = 1024;
@@ -43,7 +43,7 @@ export class UsedKeys {
     if (position === undefined) return await this.#ports.read(name, { isFreedByDrop: true });
     const read = (one: string) => this.#ports.read(one, { isFreedByDrop: false });
     const known = this.#known.get(position.slot);
-    // During an upgrade, an owner may have stored the key under its own name.
+    // An owner of format 14 has stored the key under its own name.
     // @mutation slot-not-read
     const [own, latest] = known
       ? [undefined, known]
@@ -60,11 +60,10 @@ export class UsedKeys {
     const isFull = bytes + KEY_STATE_BYTES_MAX * this.#carried.size > SERIAL_BATCH_BYTES_MAX;
     if (isFull || ++this.#batches > CARRYING_BATCHES_MAX) await this.flush();
     const positions = new Map(requests.map(({ once }) => [once?.name, once?.position]));
-    const { hasSlots } = this.#ports;
     const keys = state.keys.filter(([name, stored]) => {
       const position = positions.get(name);
-      if (position !== undefined) this.#known.delete(position.slot);
-      if (position === undefined || !hasSlots) return true;
+      if (position === undefined) return true;
+      this.#known.delete(position.slot);
       const latest = { ...stored, attempt: position.sequence };
       for (const map of [this.#known, this.#carried]) map.set(position.slot, latest);
       return false;

@@ -23,8 +23,7 @@ export function expectMayRun(
       `the consumer ${name} is restricted to certain tokens, and ${callerToken} is not one of them`,
     );
   }
-  // A gateway of the previous release forwards no principal.
-  if (principal === undefined || callerAdministers || (callerPrincipal ?? principal) === principal) return;
+  if (principal === undefined || callerAdministers || callerPrincipal === principal) return;
   throw new MendlogError(
     'FORBIDDEN',
     `the consumer ${name} belongs to whoever first ran it, with a token of another name or with the secret: choose another consumer name, or hand it over with mendlog consumers restrict`,

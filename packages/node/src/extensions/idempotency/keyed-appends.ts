@@ -36,7 +36,7 @@ import type { Uses } from '../../replica/extension-host.ts';
 import { type FirstUses, unconfirmed } from './first-uses.ts';
 import type { RecordedDrops } from './recorded-drops.ts';
 
-export interface KeyedAppendsOptions extends Uses<'runtime' | 'peers' | 'placement' | 'records' | 'levelOf'> {
+export interface KeyedAppendsOptions extends Uses<'runtime' | 'placement' | 'records' | 'levelOf'> {
   readonly writer: GroupWriter;
   readonly registers: RegisterStore;
   readonly drops: RecordedDrops;
@@ -64,13 +64,13 @@ export class KeyedAppends {
    */
   execute(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
     const { partition, values, batchHash } = append;
-    const { peers, firstUses } = this.#options;
+    const { firstUses } = this.#options;
     const name = registerNameOf(append);
     return this.#mutex.run(name, async () => {
       if (caller.isCancelled) throw requestAbandoned();
       const [hash, value] = [hashOf(values), values[0] as Uint8Array];
-      // The previous release starts a key's ballot without regard to batches. A higher level could hold up a batch.
-      if (peers.areAllUpgraded && values.length === 1 && this.#levelOf(append) === 'QUORUM') {
+      // A higher level could hold up a batch.
+      if (values.length === 1 && this.#levelOf(append) === 'QUORUM') {
         const written = await firstUses.append(partition, { name, value, hash, batchHash, caller });
         if (written !== undefined)
           return { ...written, isRepeat: false, isSameBatch: batchHash !== undefined };

@@ -37,7 +37,6 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
   const firstUses = new FirstUses({ runtime, survey, writer, registers });
   const keyedAppends = new KeyedAppends({
     runtime,
-    peers,
     firstUses,
     records,
     writer,

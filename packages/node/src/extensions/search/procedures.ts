@@ -95,8 +95,6 @@ export const QueryInput = z.strictObject({
   cursor: z.string().max(500).optional(),
   /** The zone of time buckets, and of the query's dates without an offset. Defaults to UTC. */
   timeZone: TimeZoneName.optional(),
-  /** Sent by the previous release, and ignored. */
-  syntaxVersion: z.literal('2').optional(),
 });
 
 /** Not `z.record()`, which would copy each row and leave out a field named `__proto__`. */

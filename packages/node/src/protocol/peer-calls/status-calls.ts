@@ -20,7 +20,6 @@ const HandshakeRequest = z.object({
   process: z.string().max(100).optional(),
   at: z.string().max(1000).optional(),
   release: Counter.optional(),
-  hasConditions: z.literal(true).optional(),
   secretCheck: z.string().max(100).optional(),
   position: Position.optional(),
   seen: Position.optional(),

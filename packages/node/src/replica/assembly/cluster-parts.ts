@@ -2,7 +2,7 @@
 
 import { originFromBits } from '@mendlog/core';
 import type { Level, WriteLevel } from '@mendlog/core/quorum';
-import { expectSupportedRelease, REQUEST_FIELDS } from '@mendlog/transport/previous-release';
+import { RELEASE } from '@mendlog/transport/previous-release';
 import { Catalog } from '../../cluster/catalog/catalog.ts';
 import { CatalogSync } from '../../cluster/catalog/catalog-sync.ts';
 import { FoundingZones } from '../../cluster/moves/founding-zones.ts';
@@ -119,16 +119,13 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       node: self,
       process: incarnation,
       at: context.address,
-      ...REQUEST_FIELDS,
+      release: RELEASE,
       secretCheck: secretCheck,
       layout,
       ...recovery.greeting,
       ...lineageChecks?.fieldsFor(nodeId),
     }),
-    admit(heartbeat) {
-      expectSupportedRelease(heartbeat, catalog.haveRegistersMoved);
-      lineageChecks?.onResponse(heartbeat);
-    },
+    admit: (heartbeat) => lineageChecks?.onResponse(heartbeat),
     admitEpoch(heartbeat, membership) {
       lineageChecks?.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);

@@ -2,7 +2,7 @@
 
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
-import { expectSupportedRelease, RESPONSE_FIELDS } from '@mendlog/transport/previous-release';
+import { RELEASE } from '@mendlog/transport/previous-release';
 import { epochResponseTo } from '../../peers/epoch-gossip.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { Heartbeat, HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
@@ -40,7 +40,6 @@ export function statusHandlers(
    */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
     try {
-      expectSupportedRelease(sender, catalog.haveRegistersMoved);
       admission.expectCompatible(sender);
       if (state === undefined || !view.isNews(state)) return;
       if (lineageChecks?.cluster.admit(sender, 'request') === false) return;
@@ -82,7 +81,7 @@ export function statusHandlers(
         ...announcedAccess(),
         process,
         layout,
-        ...RESPONSE_FIELDS,
+        release: RELEASE,
         hasErasers: replica.store.storesErasers || undefined,
         hasFingerprints: fingerprints !== undefined,
         ...(replica.foundingZones.isOwnPending && { isApplyingZones: true }),

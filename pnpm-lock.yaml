@@ -407,6 +407,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
@@ -466,6 +469,9 @@ importers:
         specifier: ^0.2.17
         version: 0.2.17
     devDependencies:
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
@@ -485,6 +491,9 @@ importers:
         specifier: ^3.0.0
         version: 3.0.0
     devDependencies:
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
@@ -538,6 +547,9 @@ importers:
         specifier: ^11.6.12
         version: 11.6.12
     devDependencies:
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       blake3-wasm:
         specifier: 'catalog:'
         version: 2.1.5
@@ -564,12 +576,34 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/engine:
+    dependencies:
+      '@mendlog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@mendlog/merkle':
+        specifier: workspace:*
+        version: link:../merkle
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@mendlog/transport':
+        specifier: workspace:*
+        version: link:../transport
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/merkle:
     dependencies:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
     devDependencies:
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       blake3-wasm:
         specifier: 'catalog:'
         version: 2.1.5
@@ -585,6 +619,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../merkle
@@ -692,6 +729,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../merkle
@@ -748,6 +788,9 @@ importers:
         specifier: ^4.7.3
         version: 4.7.3
     devDependencies:
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
@@ -804,6 +847,9 @@ importers:
       '@aws-sdk/client-s3':
         specifier: 3.1203.0
         version: 3.1203.0
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../testing
@@ -886,6 +932,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../packages/engine
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../packages/merkle
@@ -985,6 +1034,9 @@ importers:
       '@mendlog/embedded':
         specifier: workspace:*
         version: link:../../packages/embedded
+      '@mendlog/engine':
+        specifier: workspace:*
+        version: link:../../packages/engine
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../../packages/merkle

@@ -17,7 +17,7 @@ const EXPORTS = {
   'client/index': 'client/src/index',
   'client/pino/index': 'client/src/pino/index',
   'transfer/offline/index': 'transfer/src/offline/index',
-  'node/engine': 'node/src/engine',
+  'node/engine': 'engine/src/index',
   'testing/index': 'testing/src/index',
   'transfer/index': 'transfer/src/index',
 };

@@ -85,7 +85,7 @@ export const ENTRY_POINTS = [
   {
     module: 'mendlog/engine',
     page: 'engine.md',
-    source: 'node/src/engine.ts',
+    source: 'engine/src/index.ts',
     title: 'Storage engines',
     purpose:
       'Defines and tests the interface of a custom storage engine. The [guide to engines](../engines.md) explains its terms.',
@@ -103,7 +103,7 @@ export const LOW_LEVEL = new Set(
 );
 
 /** The methods of these take the store's internal types, which get no sections of their own. */
-export const STORAGE_PORTS = new Set(['Store', 'ImportingStore', 'NodeNotes']);
+export const STORAGE_PORTS = new Set(['ImportingStore', 'NodeNotes']);
 
 /** These refer to the long type that they are derived from, instead of repeating its members. */
 export const DERIVED = new Set([
@@ -112,6 +112,7 @@ export const DERIVED = new Set([
   'ClusterOptions',
   'MemoryStore',
   'ImportingStore',
+  'MemberStore',
 ]);
 
 /** Applications get instances of the other classes from a function or property. */

@@ -60,12 +60,13 @@ const variantsOf = (type) =>
 /** The declared name, which a default export has too. */
 export const nameOf = (symbol) => symbol.declarations[0].name.text;
 
-export function exportsOf(entryPoint) {
-  const module = checker.getSymbolAtLocation(program.getSourceFile(fileOf(entryPoint)));
-  return checker.getExportsOfModule(module).map(targetOf);
-}
+const aliasesOf = (entryPoint) =>
+  checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(fileOf(entryPoint))));
 
-const exported = new Set(ENTRY_POINTS.flatMap(exportsOf));
+export const exportsOf = (entryPoint) => aliasesOf(entryPoint).map(targetOf);
+
+/** The name under which each symbol is exported. */
+const exported = new Map(ENTRY_POINTS.flatMap(aliasesOf).map((alias) => [targetOf(alias), alias.name]));
 
 /** Puts a type on one line, without the modifiers that nearly every property has. */
 function compact(text) {
@@ -181,7 +182,7 @@ function readAlias(node, type) {
 }
 
 function readType(symbol) {
-  const { name } = symbol;
+  const name = exported.get(symbol) ?? symbol.name;
   const node = symbol.declarations.find((one) => !ts.isVariableDeclaration(one));
   const type = checker.getDeclaredTypeOfSymbol(symbol);
   const about = { name, kind: 'type', comment: commentOf(symbol) };

@@ -1,14 +1,15 @@
 // Listings of keys on real nodes whose replicas differ at random, against an oracle that merges what each was given.
 
 import { type Client, createClient, textCodec } from '@mendlog/client';
-import { frameCounter, MemoryStore, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { frameCounter, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { Seeded } from '@mendlog/engine/conformance';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createGateway, createNode } from '@mendlog/node';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test } from 'vitest';
-import { Seeded } from '../../packages/core/src/conformance/seeded.ts';
 import { memoryStoreOptions } from '../../packages/node/test/support/memory-store-options.ts';
 
 interface Written {

@@ -2,9 +2,9 @@
 // back.
 import {
   allRows,
+  type EngineStore,
   encodeFrame,
   type LogRecord,
-  type Store,
   type TailRange,
   unpackIndexedRows,
 } from '@mendlog/core';
@@ -37,7 +37,12 @@ export function keyedLineFrame(n: number): Uint8Array {
   return lineFrame(n, { append: { id: appendIdOf(n), attempt: 0 } });
 }
 
-export async function writeLines(store: Store, partition: string, last: number, frameOf = keyedLineFrame) {
+export async function writeLines(
+  store: EngineStore,
+  partition: string,
+  last: number,
+  frameOf = keyedLineFrame,
+) {
   const frames = counters(1, last).map((n) => frameOf(n));
   for (let at = 0; at < last; at += 1000)
     await store.apply([groupOf(partition, frames.slice(at, at + 1000))], []);
@@ -47,7 +52,7 @@ export async function writeLines(store: Store, partition: string, last: number, 
 /** Strings are compared far faster than long lists. */
 export const joined = (frames: readonly Uint8Array[]) => `${frames.length} ${hex(Buffer.concat(frames))}`;
 
-export function arrivedAfter(store: Store, range: Pick<TailRange, 'after' | 'partitions'> = {}) {
+export function arrivedAfter(store: EngineStore, range: Pick<TailRange, 'after' | 'partitions'> = {}) {
   const records = [];
   for (let more = range; ;) {
     const page = store.tail({ ...more, recordsMax: 700, bytesMax: UNBOUNDED });
@@ -57,7 +62,7 @@ export function arrivedAfter(store: Store, range: Pick<TailRange, 'after' | 'par
   }
 }
 
-export function rangesOf(store: Store, partition: string, query = '') {
+export function rangesOf(store: EngineStore, partition: string, query = '') {
   const tokens = loadMatcher().compilePlan(planQuery(query)).on('', readingOf()).requiredTokens();
   return [...unpackIndexedRows(store.rows(partition, 1, [allRows(1)]))].flatMap(
     ([index, digest]) => store.compressedRanges?.(partition, { level: 1, index, digest }, tokens) ?? [],

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 import {
   encodeCommit,
   saltInTitle,

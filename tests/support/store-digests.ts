@@ -1,13 +1,13 @@
 // Reads a partition's records from a store, and checks that the stored digests match them.
 import {
+  type EngineStore,
   LIMITS,
-  type Store,
   TAG_BYTES,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
-import { expectDigests, framesOf } from '@mendlog/core/conformance';
+import { expectDigests, framesOf } from '@mendlog/engine/conformance';
 import { kernel, tagKeyOf } from './test-store.ts';
 
 export { framesOf };
@@ -27,6 +27,6 @@ export function tagOfFrame(partition: string, bytes: Uint8Array): Uint8Array {
 }
 
 /** Checks that the digests match the records, at every level and at the root. */
-export function expectDigestsOf(store: Store, partition: string, frames: readonly Uint8Array[]): void {
+export function expectDigestsOf(store: EngineStore, partition: string, frames: readonly Uint8Array[]): void {
   expectDigests(store, partition, { frames, tags: { kernel, tagKeyOf } });
 }

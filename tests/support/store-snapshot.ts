@@ -3,9 +3,9 @@ import {
   allRows,
   DIGEST_LAYOUT,
   decodeFrame,
+  type EngineStore,
   LIMITS,
   type RecordKey,
-  type Store,
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
@@ -21,7 +21,7 @@ export interface SnapshotScope {
 }
 
 /** Everything but how far a trim has come, and what it remembers of what it took. */
-export function snapshotOf(store: Store, { partitions, counters, keys }: SnapshotScope) {
+export function snapshotOf(store: EngineStore, { partitions, counters, keys }: SnapshotScope) {
   return partitions.map((partition) => {
     const { cleanedTo: _, retried: _told, root, ...summary } = store.summary(partition) ?? {};
     const everything = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 5 };
@@ -50,7 +50,7 @@ export function snapshotOf(store: Store, { partitions, counters, keys }: Snapsho
 }
 
 /** All that is held, in the order of arrival, read in pages of a few records. */
-export function arrivedIn(store: Store, { partitions }: SnapshotScope): string[] {
+export function arrivedIn(store: EngineStore, { partitions }: SnapshotScope): string[] {
   const held = new Set(
     partitions.flatMap((partition) =>
       framesOf(store, partition).map((bytes) => `${partition} ${hex(bytes)}`),
@@ -66,7 +66,7 @@ export function arrivedIn(store: Store, { partitions }: SnapshotScope): string[]
 }
 
 /** Ranges of a time leave out no record of it that is held. */
-export function expectTimesFound(store: Store, { partitions }: SnapshotScope): void {
+export function expectTimesFound(store: EngineStore, { partitions }: SnapshotScope): void {
   for (const partition of partitions) {
     const held = framesOf(store, partition).map(decodeFrame);
     for (const fromMs of [0, 1000, 2000, 3000]) {

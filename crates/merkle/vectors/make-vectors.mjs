@@ -8,7 +8,7 @@
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { createOracleKernel } from '../../../packages/core/src/digest/oracle/index.ts';
+import { createOracleKernel } from '../../../packages/engine/src/digest-oracle/index.ts';
 
 // packages/core declares this dependency.
 const core = new URL('../../../packages/core/package.json', import.meta.url);

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type KeyConditions, MendlogError, type Partition, textCodec } from '@mendlog/client';
 import { formatVersion, parseRecordId, toMendlogError, type Version } from '@mendlog/core';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 import type { Operation, OperationKind, ScanJudge, ScannedRecord } from '@mendlog/sim';
 import { type CalledKind, isExpected, outcomeOf } from '@mendlog/sim';
 import type { Recorder } from './recorder.ts';

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient, type MembershipOptions } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 import type { MembershipStatus } from '@mendlog/node';
 import { AddedNode } from './added-node.ts';
 import { type Cluster, neighbourOf } from './cluster.ts';

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type PartitionDetails, textCodec } from '@mendlog/client';
 import { toMendlogError, type Version } from '@mendlog/core';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 import { type Outcome, outcomeOf } from '@mendlog/sim';
 import { type Tally, versionOf } from './chaos-client.ts';
 import type { Recorder } from './recorder.ts';

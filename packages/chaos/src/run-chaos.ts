@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { type CheckReport, checkHistory, checkVersionChains, type History, ScanJudge } from '@mendlog/sim';
 import { availableFaults } from './available-faults.ts';
 import { ChaosClient, PARTITIONS, Tally } from './chaos-client.ts';

@@ -4,7 +4,7 @@
  * which nothing succeeds proves nothing.
  */
 
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { canProgress, type Fault, type FaultKind, NODE_IDS, occupies } from './fault.ts';
 
 /** How long the start of a run stays free of faults, while the clients discover the nodes. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { flipBits } from '../src/combined/flip-bits.ts';

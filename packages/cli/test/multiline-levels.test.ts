@@ -1,6 +1,6 @@
 // `--multiline auto` hides nothing that a query finds without it: no level, no request, and no entry of a slow log.
 import { packItems } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { planQuery, type QueryRow, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { ALL_FORMATS } from '@mendlog/test-support/log-formats';

@@ -1,7 +1,7 @@
 // Model test of `mendlog ship`: the shipped lines are compared with a model of the log files after random appends,
 // renames, copies, truncations, gzip, gunzip, links, outages, restarts and kills.
 import { join } from 'node:path';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, expect, test, vi } from 'vitest';

@@ -1,6 +1,6 @@
 // `mendlog ship --multiline auto`: the lines of a stack trace, and the parts of a split container log line, are
 // joined into one record.
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
 import { LineJoiner, type Multiline } from '../src/records/line-joiner.ts';

@@ -10,7 +10,7 @@ import {
   MendlogError,
   newAppendDraft,
 } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { SEED } from '@mendlog/test-support/seed';
 import { systemRuntime as runtime } from '@mendlog/transport/system-runtime';

@@ -7,7 +7,7 @@ export { preferenceList, rankedMembers } from './cluster/placement.ts';
 export { type Backoff, backoffMs } from './common/backoff.ts';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.ts';
 export { BufferViews } from './common/buffer-views.ts';
-export { compareBytes } from './common/bytes.ts';
+export { compareBytes, concat, equalBytes } from './common/bytes.ts';
 export { chunksOf, groupValues } from './common/collections.ts';
 export { compressionOf } from './common/compressed-file.ts';
 export { cursorPages } from './common/cursor-pages.ts';
@@ -28,10 +28,12 @@ export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './di
 export {
   CELL_BYTES,
   type DigestKernel,
+  INDEXED_ROW_BYTES,
   KEY_BYTES,
   type KernelKind,
   PROGRESS_LENGTH,
   ROW_BYTES,
+  SKETCH_SYMBOLS_MAX,
   symbolsBytesMax,
   TAG_BYTES,
 } from './digest/kernel.ts';
@@ -74,14 +76,12 @@ export {
   type TailGap,
 } from './errors/missed-records.ts';
 export { causeOf, codeOf, messageOf } from './errors/thrown.ts';
-export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.ts';
 export { checkCursor } from './ports/arrival-cursor.ts';
 export { ArrivalListeners } from './ports/arrival-listeners.ts';
-export { type CompleteStore, completeStore } from './ports/complete-store.ts';
-export { corruptVersionsAround, damagedBlocks } from './ports/damaged-blocks.ts';
+export { corruptVersionsAround } from './ports/damaged-blocks.ts';
 export { DISK_TROUBLES, type DiskTrouble } from './ports/disk-trouble.ts';
 export type { Lineage } from './ports/lineage.ts';
-export { type MembershipNote, NO_NOTES, type NodeNotes } from './ports/node-metadata.ts';
+export type { MembershipNote, NodeNotes } from './ports/node-metadata.ts';
 export type { RecordSource } from './ports/record-source.ts';
 export { candidatesFor, type RequiredTokens } from './ports/required-tokens.ts';
 export type {
@@ -94,6 +94,7 @@ export type {
   CompressedRange,
   DetectedTimes,
   DiscardRecords,
+  EngineStore,
   HintBatch,
   KeyHoldings,
   Page,
@@ -108,6 +109,7 @@ export type {
   TimeRanges,
   TombstoneTotals,
 } from './ports/store.ts';
+export { WriteHooks } from './ports/store.ts';
 export type {
   BlockExtent,
   BlockShipping,
@@ -132,6 +134,7 @@ export type { TimeWindow } from './ports/time-window.ts';
 export {
   type AppendClaim,
   findAppendClaim,
+  mergeAppendClaims,
   packAppendClaims,
   unpackAppendClaims,
 } from './protocol/append-claims.ts';
@@ -142,6 +145,7 @@ export {
   type Listing,
   type ListingEntry,
   listingEntries,
+  packListingEntries,
   rangeBehind,
   rangeOfCounters,
   type VersionRange,
@@ -188,7 +192,7 @@ export {
 } from './record/eraser.ts';
 export { EraserSet } from './record/eraser-set.ts';
 export { expectSameRecord, ImportConflicts } from './record/import-conflict.ts';
-export { type KeyRange, keyRangeOf } from './record/key-pages.ts';
+export { isInKeyRange, type KeyRange, keyRangeOf } from './record/key-pages.ts';
 export {
   endsRun,
   joinDigests,

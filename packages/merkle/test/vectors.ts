@@ -1,7 +1,7 @@
 // Loads the test vectors of crates/merkle/vectors, and lists the available kernels that must pass them.
 import { readFileSync } from 'node:fs';
 import type { DigestKernel } from '@mendlog/core';
-import { createOracleKernel } from '@mendlog/core/digest-oracle';
+import { createOracleKernel } from '@mendlog/engine/digest-oracle';
 import { nativeBuild } from '@mendlog/test-support/native-build';
 import blake3 from 'blake3-wasm';
 import { loadKernel } from '../src/index.ts';

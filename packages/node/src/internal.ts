@@ -12,7 +12,6 @@ export { API } from './process/all-calls.ts';
 export type { NodeHandlers } from './process/all-handlers.ts';
 export { NodeHealingHistory } from './process/lifecycle/node-history.ts';
 export { type NodeServer, type RunningNode, startNode } from './process/lifecycle/node-lifecycle.ts';
-export { NO_DISK } from './process/lifecycle/node-store.ts';
 export type { OpenSideFile } from './process/lifecycle/side-files.ts';
 export { startProofTask } from './process/lifecycle/verified-times-task.ts';
 export { unpackOutcomes } from './protocol/packed-outcomes.ts';

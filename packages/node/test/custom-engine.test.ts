@@ -2,8 +2,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { MemoryStore } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode, type NodeNotes } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';

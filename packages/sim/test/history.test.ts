@@ -1,7 +1,7 @@
 // The history format: lines round-trip, and invalid lines are rejected with their line number.
 
 import { LIMITS } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
 import { encodeLine } from '../src/history/encode-line.ts';

@@ -1,6 +1,6 @@
 // Compares the linearizability checker with slower ones on random histories, and runs it on valid ones.
 
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../src/checkers/check-history.ts';

@@ -3,7 +3,7 @@
  * start and its end, and all take effect in the order of these.
  */
 
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 import type { FinalRead, HistoryLine, Operation, OperationKind } from '../src/history/history-line.ts';
 import { versionAt } from './made-operations.ts';
 

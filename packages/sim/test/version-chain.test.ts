@@ -1,5 +1,5 @@
 // The `cas` lines of a history, and the check of their conditions.
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../src/checkers/check-history.ts';

@@ -1,12 +1,6 @@
 // The store's index of append keys: ascending, repeated and late keys behave as in the in-memory store.
-import {
-  appendKey,
-  encodeFrame,
-  MemoryStore,
-  type PackedGroup,
-  type RecordKey,
-  type Store,
-} from '@mendlog/core';
+import { appendKey, type EngineStore, encodeFrame, type PackedGroup, type RecordKey } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { counters, groupOf, version } from '@mendlog/test-support/records';
 import { SEED } from '@mendlog/test-support/seed';
 import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
@@ -25,7 +19,7 @@ const idOf = (number: number) => {
 };
 
 /** Who holds these keys. */
-function holdersOf(store: Store, keys: readonly RecordKey[]): unknown[] {
+function holdersOf(store: EngineStore, keys: readonly RecordKey[]): unknown[] {
   return store.keyStates('p', keys).map((state) => {
     if (typeof state === 'string') return state;
     return { attempt: state.attempt, version: state.version, tag: hex(state.tag) };

@@ -1,7 +1,7 @@
 // The storage port's conformance suite, over the engine on LMDB and the one in memory.
 
-import { MemoryStore } from '@mendlog/core';
-import { type StoreEngine, storeConformance } from '@mendlog/core/conformance';
+import { type StoreEngine, storeConformance } from '@mendlog/engine/conformance';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { SEED } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, tagKeyOf } from '@mendlog/test-support/test-store';

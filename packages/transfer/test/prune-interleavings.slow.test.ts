@@ -1,7 +1,7 @@
 // Backups and prunes that are paused or killed at any operation on their store.
 
 import { encodeFrame, originFromBits } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test, vi } from 'vitest';
 import { CHUNKS, type Chunk, ChunkWriter } from '../src/backup/chunks.ts';

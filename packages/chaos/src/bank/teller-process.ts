@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type AtomicWrite, createClient } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { isExpected } from '@mendlog/sim';
 import { ACCOUNTS, BANK, OPENING_BALANCE, type Receipt, type Transfer } from './books.ts';
 

@@ -3,7 +3,7 @@
  * bit flips hit only one node, the victim, so every acknowledged record keeps an intact copy.
  */
 import { cpSync, existsSync, rmSync } from 'node:fs';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { flipBits } from './flip-bits.ts';
 import type { PartialFailures } from './partial-failures.ts';
 import type { Run } from './run.ts';

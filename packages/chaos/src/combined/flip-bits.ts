@@ -1,7 +1,7 @@
 /** Corrupts a stopped node's files by offset, without knowing their layout. */
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 
 const WINDOW_BYTES = 256;
 /**

@@ -3,7 +3,7 @@
  * of a partition, so the pause in that partition's appends is the cost of this fault alone.
  */
 import type { Partition } from '@mendlog/client';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 import { describeFault, type FaultKind } from '../fault.ts';
 import { subjectOf } from '../schedule.ts';
 import { longestPause } from './append-pause.ts';

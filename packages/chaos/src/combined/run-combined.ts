@@ -9,7 +9,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { freePort } from '@mendlog/node/free-ports';
 import { backupCluster, restoreCluster } from '@mendlog/transfer';
 import { availableFaults } from '../available-faults.ts';

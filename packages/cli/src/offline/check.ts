@@ -1,6 +1,6 @@
 /** `mendlog check`: verifies the integrity of a stopped node's data. */
 
-import { damagedBlocks, formatVersion } from '@mendlog/core';
+import { formatVersion } from '@mendlog/core';
 import { isOpenLoss } from '@mendlog/core/repair';
 import type { IntegrityFinding } from '@mendlog/storage';
 import { bytesInWords, counted } from '../terminal/format-numbers.ts';
@@ -54,7 +54,7 @@ export async function runCheck(
   const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
-  for (const path of node.store.integrity.missingFiles(damagedBlocks(node.store)))
+  for (const path of node.store.integrity.missingFiles(node.store.integrity.damagedBlocks()))
     process.stderr.write(
       `mendlog: ${path} is missing or truncated on ${node.nodeId}: put it back if you have it\n`,
     );

@@ -2,7 +2,7 @@
 import { appendFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Seeded } from '@mendlog/core/conformance';
+import type { Seeded } from '@mendlog/engine/conformance';
 
 const LOGS = ['api', 'web'];
 export const BANNER = 'the same banner '.repeat(300);

@@ -11,7 +11,7 @@ export interface Lineage {
   /** Whether the store ID comes from `renew`, rather than from a restore or an empty directory. */
   readonly isRenewed: boolean;
   /** Whether an earlier process has opened the store, in which case the directory may be an old snapshot. */
-  readonly isReopened?: boolean;
+  readonly isReopened: boolean;
   /** Whether this store, or that of a peer, has ever been written to. */
   readonly hasData: boolean;
   markHasData(): void;
@@ -31,8 +31,8 @@ export interface Lineage {
   /**
    * The partitions that received an import while the node was stopped, and whose consumers have not been notified yet.
    */
-  readonly importedInto?: readonly string[];
-  forgetImport?(partition: string): void;
+  readonly importedInto: readonly string[];
+  forgetImport(partition: string): void;
   seenPositions(): SeenPositions | undefined;
   /**
    * Saves the peers' last known positions. This does not advance the store's own position, or two idle nodes would

@@ -41,11 +41,3 @@ export interface NodeNotes {
   membership?(): MembershipNote | undefined;
   putMembership?(note: MembershipNote): Promise<void>;
 }
-
-/** The NodeNotes of a node that persists no metadata. */
-export const NO_NOTES: NodeNotes = {
-  layout: () => undefined,
-  putLayout: async () => {},
-  sureMs: () => undefined,
-  putSureMs: async () => {},
-};

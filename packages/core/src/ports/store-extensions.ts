@@ -71,15 +71,15 @@ export interface StoreIntegrity {
   /** Checks the unchecked blocks of files in which corruption was found, one block per step. */
   checkSuspects?(): Iterable<IntegrityStep>;
   /**
-   * Whether the index is corrupt now. Without this method, a finding about the index holds until a later check is
-   * clean.
+   * Whether the index is corrupt now. Without this method or its result, a finding about the index holds until a
+   * later check is clean.
    */
-  isIndexCorrupt?(): boolean;
+  isIndexCorrupt?(): boolean | undefined;
   /**
    * How often a record of the partition was stored again, as by a repair, since the store was opened. Required of
    * engines that set `TailPage.unreadable`.
    */
-  rewrites?(partition: string): number;
+  rewrites?(partition: string): number | undefined;
   /** Persists the corruption marks. */
   rememberDamaged(): Promise<void>;
   placeholders(partition: string, versions: readonly Version[]): Placeholder[];
@@ -94,7 +94,7 @@ export interface ChangeTracking {
   /** The partitions whose summaries may have changed since the last call. The first call returns all. */
   takeChanged(): string[];
   /** The engine's own partition fingerprints. Defaults to fingerprints computed from `summary` after each commit. */
-  readonly fingerprints?: FingerprintSource;
+  readonly fingerprints?: FingerprintSource | undefined;
 }
 
 /** A fingerprint is a 48-bit hash of a partition's records and watermarks. */

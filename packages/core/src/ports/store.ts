@@ -2,7 +2,7 @@
  * The storage port: the interface that a storage engine implements for replication.
  *
  * Reads are synchronous and see only flushed data. Writes resolve once flushed, so anything acknowledged
- * survives a power failure. Every engine must pass the suite in `@mendlog/core/conformance`.
+ * survives a power failure. Every engine must pass the suite in `@mendlog/engine/conformance`.
  */
 
 import type { IndexRange } from '../digest/layout.ts';
@@ -232,7 +232,7 @@ export interface TailPage {
 export type DiscardRecords = (versions: readonly Version[]) => Promise<void>;
 
 /** The interface through which a node stores its records, hints, repair jobs and catalog. */
-export interface Store {
+export interface EngineStore {
   /** The store's random ID. It changes only if the store may have lost acknowledged data. */
   readonly storeId: string;
   readonly integrity?: StoreIntegrity;
@@ -357,9 +357,9 @@ export interface Store {
   listKeys?(partition: string, range: KeyRange): RecordKey[];
   /**
    * Like listKeys(), but with runs of tombstones in place of deleted keys. A page may end after any key, to bound its
-   * work. Without this method, a listing reads every deleted key from the replicas.
+   * work. Without this method or its result, a listing reads every deleted key from the replicas.
    */
-  scanKeys?(partition: string, scan: KeyScan): KeyScanPage;
+  scanKeys?(partition: string, scan: KeyScan): KeyScanPage | undefined;
   /**
    * The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists.
    * A page of compressed records may be truncated earlier.
@@ -446,4 +446,29 @@ export interface Store {
   deleteCatalogEntries?(partitions: readonly string[]): Promise<void>;
 
   close(): Promise<void>;
+}
+
+/** The functions through which a node measures the writes to its store. The node replaces them when it starts. */
+export class WriteHooks {
+  /** Called before records or hints are stored. Throws to refuse them. */
+  admit: () => void = () => {};
+  /** Given each apply, trim, fence and change of the catalog as it begins. Returns the same promise. */
+  timed: <Result>(write: Promise<Result>) => Promise<Result> = (write) => write;
+  /** Runs each apply whose records are not from a write. */
+  repairing: (
+    groups: readonly PackedGroup[],
+    source: Exclude<RecordSource, 'write'>,
+    apply: () => Promise<ApplyResult>,
+  ) => Promise<ApplyResult> = (_groups, _source, apply) => apply();
+}
+
+/**
+ * The store that a node runs on, which has every member. The built-in store implements it, and the adapter in
+ * `@mendlog/engine` supplies what a custom engine lacks.
+ */
+export interface Store extends Required<EngineStore> {
+  /** The features that the adapter cannot supply, and whether the engine has them. */
+  readonly supports: Readonly<Record<'arrivalsOf' | 'handover' | 'integrity' | 'listKeys', boolean>>;
+  readonly hooks: WriteHooks;
+  readonly integrity: Required<StoreIntegrity>;
 }

@@ -72,7 +72,12 @@ export {
   replicaSummary,
 } from './anti-entropy/partition-snapshots.ts';
 export { type ItemsResponse, missingItems, serveItems, unreadItems } from './anti-entropy/serve-items.ts';
-export { heldRecords, type SymbolsResponse, serveSymbols } from './anti-entropy/serve-symbols.ts';
+export {
+  type HeldRecords,
+  heldRecords,
+  type SymbolsResponse,
+  serveSymbols,
+} from './anti-entropy/serve-symbols.ts';
 export {
   AntiEntropySession,
   type ReplicaSummary,
@@ -83,6 +88,7 @@ export {
   summariesAreEqual,
 } from './anti-entropy/session.ts';
 export { SettledHeads } from './anti-entropy/settled-heads.ts';
+export { SketchDecoder } from './anti-entropy/sketch-decoder.ts';
 export {
   type PurgeDigest,
   type PurgeOutcome,

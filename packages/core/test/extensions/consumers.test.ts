@@ -1,10 +1,12 @@
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { expect, test } from 'vitest';
-import { keyedFrame, version } from '../../src/conformance/test-records.ts';
+import { keyedFrame, version } from '../../../engine/src/conformance/test-records.ts';
 import { CONSUMER_LEASE_MS, ConsumerLeases } from '../../src/extensions/consumers/consumer-leases.ts';
 import { deadLetterKey } from '../../src/extensions/consumers/consumer-names.ts';
 import { handledRecords } from '../../src/extensions/consumers/handled-records.ts';
 import { LeaseVotes } from '../../src/extensions/consumers/lease-votes.ts';
-import { completeStore, MemoryStore, packItems, putKey } from '../../src/index.ts';
+import { packItems, putKey } from '../../src/index.ts';
 import { oracleKernel } from '../support/oracle-kernel.ts';
 
 test('leases: a lease expires only after the coordinator has seen no renewal for its full duration', () => {

@@ -1,10 +1,17 @@
 // One retention pass over a partition: the steps before trimming, and what is trimmed.
+
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { expect, test } from 'vitest';
+import {
+  counters,
+  frame,
+  groupOf,
+  keyedFrame,
+  version,
+} from '../../../engine/src/conformance/test-records.ts';
 import { LIMITS } from '../../src/common/limits.ts';
-import { counters, frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.ts';
 import { RetentionPass, type RetentionStep } from '../../src/extensions/retention/retention-pass.ts';
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
-import { completeStore } from '../../src/ports/complete-store.ts';
 import type { Retention } from '../../src/ports/stored/catalog.ts';
 import { frameVersion } from '../../src/record/record.ts';
 import { MEMORY_OPTIONS } from '../support/memory-engine.ts';

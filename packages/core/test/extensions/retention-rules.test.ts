@@ -1,7 +1,7 @@
 // Which rule applies, and how partitions share a size limit.
 import { expect, test } from 'vitest';
 import { changedRules, type RetentionRule, ruleFor, sizeCuts, slicesOf } from '../../src/extensions/index.ts';
-import { type CompleteStore, LIMITS } from '../../src/index.ts';
+import { LIMITS, type Store } from '../../src/index.ts';
 
 test('rules: the exact name wins, then the longest prefix, and internal partitions have none', () => {
   const rules = ['*', 'app*', 'app', 'app.web*', '__*'].map((pattern) => ({ pattern, maxAgeMs: 1 }));
@@ -77,7 +77,7 @@ test.each([1, 1e4, 1e7, 1e12])(
       summary: () => undefined,
       usage,
       erasers: () => ({ groups: [] }),
-    } as unknown as CompleteStore;
+    } as unknown as Store;
     const slices = slicesOf(store, 'p', { from: 1, to: 1e9, limitBytes, slicesMin: 32 }).next().value ?? [];
     expect(slices.length).toBeLessThanOrEqual(2 * 256 + 2);
     expect(slices.reduce((sum, { bytes }) => sum + bytes, 0)).toBe(3e8);

@@ -1,6 +1,7 @@
 // Range reads under contention: the only record of the range is overwritten between any two requests of the read.
+
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { expect, test } from 'vitest';
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
 import { packItems } from '../../src/protocol/packed.ts';
 import type { RangeRequest } from '../../src/quorum/range-reads/range-messages.ts';
 import { RangeReadCoordinator } from '../../src/quorum/range-reads/range-read-coordinator.ts';

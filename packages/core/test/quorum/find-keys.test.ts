@@ -1,10 +1,11 @@
 // The keys that a listing reads, against an oracle that compares the replicas key by key.
+
+import { Seeded } from '@mendlog/engine/conformance';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, onTestFinished, test } from 'vitest';
+import { keyedFrame, version } from '../../../engine/src/conformance/test-records.ts';
+import { scanKeyedRecords } from '../../../engine/src/memory-store/scan-keyed-records.ts';
 import { LIMITS } from '../../src/common/limits.ts';
-import { Seeded } from '../../src/conformance/seeded.ts';
-import { keyedFrame, version } from '../../src/conformance/test-records.ts';
-import { scanKeyedRecords } from '../../src/memory-store/scan-keyed-records.ts';
 import { findKeys, type ScanRequest } from '../../src/quorum/key-reads/find-keys.ts';
 import { type KeyRange, keyRangeOf } from '../../src/record/key-pages.ts';
 import { type KeyScanPage, pageOfKeys } from '../../src/record/key-scan.ts';

@@ -1,6 +1,6 @@
 // Fake range read ports over three stores. Requests are held until a test releases them.
 
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.ts';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
 import type { Level } from '../../src/quorum/consistency-levels.ts';

@@ -1,7 +1,8 @@
 // Serving range requests: consistent pages and digests, in responses that fit in a message.
+
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
 import { rangeOfCounters } from '../../src/protocol/listing.ts';
 import { packItems } from '../../src/protocol/packed.ts';
 import {

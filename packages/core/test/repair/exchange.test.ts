@@ -1,8 +1,9 @@
 // The exchange that compares many partitions with a peer at once. It copies small ones whole, in both directions, and
 // leaves the others to anti-entropy sessions.
+
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
 import { packItems } from '../../src/protocol/packed.ts';
 import { encodeFrame } from '../../src/record/record.ts';
 import {

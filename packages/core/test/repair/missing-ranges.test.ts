@@ -1,8 +1,9 @@
 // Range streaming in anti-entropy: a range of which a replica lacks most records is copied page by page, without
 // comparing the records first.
+
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
 import { itemsOf, packItems } from '../../src/protocol/packed.ts';
 import { encodeFrame, frameVersion } from '../../src/record/record.ts';
 import { missingRanges, RANGE_ROWS, streamedPage } from '../../src/repair/anti-entropy/missing-ranges.ts';

@@ -1,6 +1,6 @@
 // Replay planning: a problem with one hint must not block the others.
 import { expect, test } from 'vitest';
-import { hintOf } from '../../src/conformance/hint-cases.ts';
+import { hintOf } from '../../../engine/src/conformance/hint-cases.ts';
 import type { StoredHintBatch } from '../../src/ports/store.ts';
 import { planReplay } from '../../src/repair/hints/replay-plan.ts';
 

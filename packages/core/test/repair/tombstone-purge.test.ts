@@ -1,8 +1,9 @@
 // The state machine that purges tombstones: the steps that it requests, and that it purges nothing until the digests
 // of all replicas match.
+
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { describe, expect, test } from 'vitest';
-import { frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.ts';
-import { MemoryStore } from '../../src/memory-store/memory-store.ts';
+import { frame, groupOf, keyedFrame, version } from '../../../engine/src/conformance/test-records.ts';
 import { putKey } from '../../src/record/record-key.ts';
 import { prefixDigest } from '../../src/repair/anti-entropy/prefix-digest.ts';
 import {

@@ -1,9 +1,9 @@
 // The in-memory store with the reference digest kernel, as an engine for the conformance suite. It hashes with
 // SHA-256 from Node.js, because the BLAKE3 of the other tests is too slow for the suite's 100,000 hashes.
 import { createHash } from 'node:crypto';
-import type { StoreEngine } from '../../src/conformance/index.ts';
-import { createOracleKernel } from '../../src/digest/oracle/index.ts';
-import { MemoryStore, type MemoryStoreOptions } from '../../src/memory-store/memory-store.ts';
+import type { StoreEngine } from '@mendlog/engine/conformance';
+import { createOracleKernel } from '@mendlog/engine/digest-oracle';
+import { MemoryStore, type MemoryStoreOptions } from '@mendlog/engine/memory-store';
 
 function hashed(...parts: (string | Uint8Array)[]): Uint8Array {
   const hash = createHash('sha256');

@@ -16,7 +16,7 @@
  * in its health after 1.8 s, and refuses writes after 6 s.
  */
 
-import { type CompleteStore, MendlogError } from '@mendlog/core';
+import { MendlogError, type Store } from '@mendlog/core';
 import { type AsideReason, type DiskCondition, FlapDamper, FlushTimes } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
@@ -40,16 +40,15 @@ const CONFIRM_MS = 500;
 
 interface DiskMonitorOptions {
   readonly runtime: Runtime;
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly diskStallMs: number;
   readonly threadPool?: ThreadPool | undefined;
 }
 
 export class DiskMonitor {
-  /** The store, with its frequent writes timed. */
-  readonly store: CompleteStore;
   /** Called when a stall begins or ends. */
   onStall: () => void = () => {};
+  readonly #store: Store;
   readonly #runtime: Runtime;
   readonly #pool: ThreadPool | undefined;
   readonly #checkMs: number;
@@ -74,16 +73,11 @@ export class DiskMonitor {
     this.#pool = threadPool;
     this.#runtime = runtime;
     this.#checkMs = diskStallMs / STALL_CHECKS;
-    const timed: Partial<CompleteStore> = {
-      apply: (...args) =>
-        this.#stalledChecks < REFUSE_CHECKS
-          ? this.#timed(store.apply(...args))
-          : Promise.reject(stalledError(this.#isPoolAtFault)),
-      trim: (...args) => this.#timed(store.trim(...args)),
-      fence: (...args) => this.#timed(store.fence(...args)),
-      putCatalogEntries: (...args) => this.#timed(store.putCatalogEntries(...args)),
+    this.#store = store;
+    store.hooks.timed = (write) => this.#timed(write);
+    store.hooks.admit = () => {
+      if (this.#stalledChecks >= REFUSE_CHECKS) throw stalledError(this.#isPoolAtFault);
     };
-    this.store = Object.assign(Object.create(store), timed);
   }
 
   get flushMs(): number | undefined {
@@ -132,7 +126,7 @@ export class DiskMonitor {
   /** Flushes an empty write on an idle disk that may be slow, since nothing else would show its present speed. */
   probe(): void {
     if ((this.#seemsSlowSinceMs !== undefined || this.#isInDoubt) && this.#task === undefined)
-      this.store.apply([], []).catch(() => {});
+      this.#store.apply([], []).catch(() => {});
   }
 
   #timed<Result>(write: Promise<Result>): Promise<Result> {

@@ -1,5 +1,5 @@
 /** Knows which peers can store erasers, as their heartbeat responses say. A custom storage engine may not. */
-import { type CompleteStore, MendlogError } from '@mendlog/core';
+import { MendlogError, type Store } from '@mendlog/core';
 import type { Heartbeat } from '../protocol/heartbeat-messages.ts';
 
 export class EraserSupport {
@@ -16,7 +16,7 @@ export class EraserSupport {
   }
 
   /** Throws UNAVAILABLE unless this node's store and every peer are known to store erasers. */
-  expect(store: Pick<CompleteStore, 'storesErasers'>): void {
+  expect(store: Pick<Store, 'storesErasers'>): void {
     const missing = this.#peerIds().filter((nodeId) => !this.#byNode.has(nodeId));
     if (missing.length > 0) {
       const why = `erasing needs every node to have responded since this one started, but ${missing.join(', ')} has not: start it`;

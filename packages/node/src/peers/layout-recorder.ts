@@ -31,7 +31,7 @@ export async function checkLayout(
   const before = notes.layout();
   // An empty or restored store counts as new, since restoring is a way to change the layout. A store that only took a
   // new ID after a rollback or a repair does not.
-  const isNew = store.voteNote()?.storeId !== store.storeId && lineage?.isRenewed !== true;
+  const isNew = store.voteNote()?.storeId !== store.storeId && !lineage.isRenewed;
   // A node can always restart with a layout that was accepted before.
   if (before !== undefined && layoutText(before.running ?? before) === layoutText(layout)) return;
   let known: KnownLayout = layout;

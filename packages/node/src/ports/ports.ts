@@ -9,11 +9,11 @@ import type { ReplicationObserver } from './observer.ts';
 
 export interface StoragePorts {
   readonly store: Store;
-  readonly notes: NodeNotes;
-  /** The store's origin and position, for detecting rollbacks and foreign clusters. Missing for a custom engine. */
-  readonly lineage?: Lineage | undefined;
-  /** Persists reports of lost data. Missing for a custom engine, whose node remembers losses only while it runs. */
-  readonly lossStorage?: LossStorage | undefined;
+  readonly notes: Required<NodeNotes>;
+  /** The store's origin and position, for detecting rollbacks and foreign clusters. */
+  readonly lineage: Lineage;
+  /** Persists reports of lost data. */
+  readonly lossStorage: LossStorage;
   /** Where the records are, for error messages. */
   readonly place: string;
 }

@@ -1,7 +1,6 @@
 /** Looks up keys in the local store, and defines the wire format of the responses. */
 import {
   APPEND_NAMESPACE,
-  type CompleteStore,
   KEY_CLAIM_BYTES,
   type KeyRange,
   type KeyScanPage,
@@ -103,14 +102,14 @@ export function unpackKeyResponses(queries: readonly KeyQuery[], packed: PackedK
 export type ListedKeys = KeyScanPage | { readonly keys: readonly RecordKey[] };
 
 export function listKeys(
-  store: CompleteStore,
+  store: Store,
   { partition, range, scan }: { partition: string; range: KeyRange; scan?: ScanRequest },
 ): ListedKeys {
-  const page = scan && store.scanKeys?.(partition, { ...range, ...scan });
+  const page = scan && store.scanKeys(partition, { ...range, ...scan });
   return page ?? { keys: store.listKeys(partition, range) };
 }
 
 /** For each prefix, whether a put key of the partition begins with it. */
-export function hasPrefixes(store: CompleteStore, partition: string, prefixes: readonly string[]): boolean[] {
+export function hasPrefixes(store: Store, partition: string, prefixes: readonly string[]): boolean[] {
   return prefixes.map((prefix) => store.listKeys(partition, { prefix: putKey(prefix), limit: 1 }).length > 0);
 }

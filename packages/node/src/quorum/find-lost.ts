@@ -7,7 +7,6 @@ import {
   MendlogError,
   type Placeholder,
   readFrame,
-  type StoreIntegrity,
   type Version,
   type VersionRange,
 } from '@mendlog/core';
@@ -15,7 +14,6 @@ import { framesOf, majorityOf, mergeListings } from '@mendlog/core/quorum';
 import type { CommonParts } from '../peers/common-parts.ts';
 
 interface LostParts extends CommonParts<'store' | 'peers' | 'placement'> {
-  readonly integrity: StoreIntegrity;
   readonly recovery: { isInSyncOn(partition: string, nodeId: string): boolean };
 }
 
@@ -40,7 +38,7 @@ export async function findLost(
   partition: string,
   { from, to }: VersionRange,
 ): Promise<LostRun> {
-  const { store, integrity, peers, placement, recovery } = parts;
+  const { store, peers, placement, recovery } = parts;
   const replicas = placement.replicaSet(partition);
   const live = replicas.filter((node) => peers.isAlive(node) && recovery.isInSyncOn(partition, node));
   if (live.length < majorityOf(replicas))
@@ -64,7 +62,7 @@ export async function findLost(
     versions = versions.filter((version) => end === undefined || compareVersions(version, end) < 0);
     if (unread.length === 0) continue;
     const response = await peerOf(node)?.placeholders.query({ partition, versions: [...unread] });
-    placeholders.push(...(response?.placeholders ?? integrity.placeholders(partition, unread)));
+    placeholders.push(...(response?.placeholders ?? store.integrity.placeholders(partition, unread)));
   }
   const keys = new Map(
     placeholders

@@ -1,12 +1,12 @@
 /** Queries a partition's replicas for metadata, without reading or repairing records. */
 
 import {
-  type CompleteStore,
   type KeyRange,
   LIMITS,
   type Listing,
   MendlogError,
   pageOfKeys,
+  type Store,
   type TimeWindow,
   VERSION_HIGHEST,
   VERSION_LOWEST,
@@ -34,7 +34,7 @@ import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ra
 
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view' | 'nearestFirst'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;

@@ -5,7 +5,7 @@
  */
 
 import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core';
-import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
+import { formatVersion, type Store, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../peers/common-parts.ts';
@@ -15,7 +15,7 @@ type ScrubOptions = NodeSettings['scrub'];
 
 interface ScrubberOptions extends ScrubOptions, CommonParts<'runtime' | 'log'> {
   readonly clocks: { commonMs(): number };
-  readonly store: Pick<StoreIntegrity, 'checkSteps' | 'checkSuspects' | 'isIndexCorrupt'>;
+  readonly store: Pick<Store['integrity'], 'checkSteps' | 'checkSuspects' | 'isIndexCorrupt'>;
 }
 
 export interface ScrubCounts {
@@ -75,7 +75,7 @@ export class Scrubber {
   }
 
   get isIndexCorrupt(): boolean {
-    return this.#options.store.isIndexCorrupt?.() ?? this.#hasIndexFinding;
+    return this.#options.store.isIndexCorrupt() ?? this.#hasIndexFinding;
   }
 
   get position(): ScrubPosition {
@@ -105,7 +105,7 @@ export class Scrubber {
 
   /** The steps that check the rest of the files in which corruption was found. */
   checkSuspects(): Iterable<IntegrityStep> {
-    return this.#noted(this.#options.store.checkSuspects?.() ?? []);
+    return this.#noted(this.#options.store.checkSuspects());
   }
 
   close(): void {
@@ -127,7 +127,7 @@ export class Scrubber {
   #tick(): typeof UNFINISHED | undefined {
     const walks = this.#walks;
     try {
-      if (this.#runtime.now() >= this.#beginsAtMs && this.#options.store.isIndexCorrupt?.() !== true)
+      if (this.#runtime.now() >= this.#beginsAtMs && this.#options.store.isIndexCorrupt() !== true)
         this.#work();
     } catch (thrown) {
       this.#steps = undefined;

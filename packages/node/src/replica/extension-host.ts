@@ -3,7 +3,7 @@
  * no extension, and works without any. process/extensions.ts lists them.
  */
 
-import type { CompleteStore, DigestKernel, Lineage, Loaded, PackedGroup, VersionRange } from '@mendlog/core';
+import type { DigestKernel, Lineage, Loaded, PackedGroup, Store, VersionRange } from '@mendlog/core';
 import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Task } from '@mendlog/transport/tasks';
@@ -68,8 +68,8 @@ interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeo
 
 /** This replica's own copy. A record that it lacks is absent only if `recovery` says that the replica is in sync. */
 interface LocalAccess {
-  readonly store: CompleteStore;
-  readonly lineage?: Lineage | undefined;
+  readonly store: Store;
+  readonly lineage: Lineage;
   readonly recovery: Pick<ReplicaRecovery, 'expectInSync' | 'isInSyncOn' | 'greeting'>;
   readonly load: Pick<ForegroundLoad, 'isIdle'>;
   readonly diskMonitor: Pick<DiskMonitor, 'problem'>;

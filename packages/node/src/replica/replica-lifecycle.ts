@@ -37,7 +37,7 @@ const ALONE_TIMEOUT_MS = 6000;
 export async function startReplica<Calls extends PeerCalls>(
   context: ReplicationContext,
 ): Promise<Replica<Calls>> {
-  const { membership, isRemoved } = context.notes.membership?.() ?? {};
+  const { membership, isRemoved } = context.notes.membership() ?? {};
   if (isRemoved) throw removedError(context.self);
   if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
   const cluster = { ...context, ...startClusterParts<Calls>(context) };
@@ -141,5 +141,5 @@ export async function stopReplica(replica: Replica): Promise<void> {
     clocks.close(),
   ]);
   peers.close();
-  await lineageChecks?.rollback.close();
+  await lineageChecks.rollback.close();
 }

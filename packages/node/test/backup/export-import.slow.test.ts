@@ -1,15 +1,15 @@
 // Export of a partition as JSON lines, and its import, on both engines: a round trip preserves records and root
 // digests, and invalid lines are rejected.
 import {
+  type EngineStore,
   encodeFrame,
   LIMITS,
   type LogRecord,
-  MemoryStore,
   originFromBits,
   putKey,
   ROW_BYTES,
-  type Store,
 } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
 import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { hex } from '@mendlog/test-support/store-digests';
@@ -23,7 +23,7 @@ import { held } from '../support/backed-up.ts';
 /** The engines that stand behind the storage port. */
 const ENGINES = ['LMDB', 'memory'] as const;
 
-function newStore(engine: (typeof ENGINES)[number]): AsyncDisposable & { readonly store: Store } {
+function newStore(engine: (typeof ENGINES)[number]): AsyncDisposable & { readonly store: EngineStore } {
   if (engine === 'LMDB') return new TestStore();
   const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
   return { store, [Symbol.asyncDispose]: () => store.close() };
@@ -106,10 +106,10 @@ describe('export and import', () => {
             expect(await importPartition(target.store, piecesOf(text, pieceBytes))).toEqual({
               ...{ ...result, added: count },
             });
-            const frames = (store: Store) =>
+            const frames = (store: EngineStore) =>
               held(store).find(({ partition }) => partition === 'p')?.frames ?? [];
             expect(frames(target.store)).toEqual(frames(source.store));
-            const root = (store: Store) => hex(store.summary('p')?.root ?? new Uint8Array(ROW_BYTES));
+            const root = (store: EngineStore) => hex(store.summary('p')?.root ?? new Uint8Array(ROW_BYTES));
             expect(root(target.store)).toBe(root(source.store));
             expect(await importPartition(target.store, piecesOf(text, pieceBytes))).toEqual({
               ...result,
@@ -427,7 +427,7 @@ describe('import', () => {
     const waiting: (() => void)[] = [];
     let applied = 0;
     await using opened = newStore('memory');
-    const slow: Pick<Store, 'apply' | 'catalog' | 'head' | 'list' | 'readVersions' | 'summary'> = {
+    const slow: Pick<EngineStore, 'apply' | 'catalog' | 'head' | 'list' | 'readVersions' | 'summary'> = {
       catalog: () => [],
       list: (partition, range) => opened.store.list(partition, range),
       readVersions: () => [],
@@ -446,7 +446,7 @@ describe('import', () => {
         yield `{"version":"${read}-0000000000001","timeMs":1,"value":""}\n`;
       yield `{"end":true,"records":${4 * LIMITS.batchRecordsMax}}\n`;
     }
-    const done = importPartition(slow as Store, lines());
+    const done = importPartition(slow as EngineStore, lines());
     for (let batch = 1; batch <= 4; batch++) {
       await expect.poll(() => waiting.length).toBe(1);
       expect({ applied, read }).toEqual({ applied: batch, read: batch * LIMITS.batchRecordsMax });

@@ -2,7 +2,7 @@
 // cause.
 
 import { gzipSync } from 'node:zlib';
-import { MemoryStore } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { importPartition } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';

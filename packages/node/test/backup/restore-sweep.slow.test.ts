@@ -1,6 +1,6 @@
 // Restores one, two or three nodes from backups taken during writes, purges and refills, and compares with a model.
 
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';

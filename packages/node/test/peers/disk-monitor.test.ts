@@ -1,4 +1,5 @@
-import { completeStore, MemoryStore } from '@mendlog/core';
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { DiskMonitor } from '../../src/peers/disk-monitor.ts';
@@ -18,17 +19,17 @@ test.each([
     }
   }
   const store = new DelayedStore({ storeId: 's', kernel: loadKernel(), tagKeyOf: () => new Uint8Array(32) });
+  const monitored = completeStore(store);
   const monitor = new DiskMonitor({
     runtime: {
       ...fakedRuntime,
       setInterval: (check, ms) => setInterval(check, ms),
       clearInterval: (timer?: NodeJS.Timeout) => clearInterval(timer),
     },
-    store: completeStore(store),
+    store: monitored,
     diskStallMs: 600,
   });
-  for (let i = 0; i < 3; i++)
-    await Promise.all([monitor.store.apply([], []), vi.advanceTimersByTimeAsync(100)]);
+  for (let i = 0; i < 3; i++) await Promise.all([monitored.apply([], []), vi.advanceTimersByTimeAsync(100)]);
 
   flushMs = emptyFlushMs;
   const conditions = new Set();
@@ -46,9 +47,10 @@ test("disk monitor: a stall is the disk's fault only once the thread pool no lon
   const store = new MemoryStore({ storeId: 's', kernel: loadKernel(), tagKeyOf: () => new Uint8Array(32) });
   store.apply = () => new Promise(() => {});
   let isWaitingForPool = true;
+  const monitored = completeStore(store);
   const monitor = new DiskMonitor({
     runtime: { ...fakedRuntime, setInterval: (check, ms) => setInterval(check, ms) },
-    store: completeStore(store),
+    store: monitored,
     diskStallMs: 600,
     threadPool: { isFull: () => true, mayDelayWrites: () => isWaitingForPool, watch: () => () => {} },
   });
@@ -56,9 +58,9 @@ test("disk monitor: a stall is the disk's fault only once the thread pool no lon
     await vi.advanceTimersByTimeAsync(ms);
     return [monitor.judge([], 0), monitor.problem, monitor.poolProblem];
   };
-  void monitor.store.apply([], []);
+  void monitored.apply([], []);
   expect(await stateAfter(7000)).toEqual(['stalled', undefined, 'stalled']);
-  await expect(monitor.store.apply([], [])).rejects.toThrow('the thread pool is full');
+  await expect(monitored.apply([], [])).rejects.toThrow('the thread pool is full');
   isWaitingForPool = false;
   expect(await stateAfter(1000)).toEqual(['stalled', undefined, 'stalled']);
   expect(await stateAfter(1000)).toEqual(['stalled', 'stalled', 'full']);
@@ -79,19 +81,20 @@ test.each([
       await fakedRuntime.pause(fastFlushesMs.pop() ?? 50);
       return apply(...call);
     };
+    const monitored = completeStore(store);
     const monitor = new DiskMonitor({
       runtime: {
         ...fakedRuntime,
         setInterval: (check, ms) => setInterval(check, ms),
         clearInterval: (timer?: NodeJS.Timeout) => clearInterval(timer),
       },
-      store: completeStore(store),
+      store: monitored,
       diskStallMs: 600,
     });
     const conditionsOver = async (heartbeats: number, hasWrites: boolean) => {
       const conditions = [];
       for (let i = 0; i < heartbeats; i++) {
-        if (hasWrites) void monitor.store.apply([], []);
+        if (hasWrites) void monitored.apply([], []);
         monitor.probe();
         await vi.advanceTimersByTimeAsync(250);
         conditions.push(monitor.judge([1, 1], 0));

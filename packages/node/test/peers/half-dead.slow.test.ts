@@ -2,7 +2,8 @@
 // check reports.
 import { randomBytes } from 'node:crypto';
 import { bytesCodec } from '@mendlog/client';
-import { MemoryStore, preferenceList } from '@mendlog/core';
+import { preferenceList } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';

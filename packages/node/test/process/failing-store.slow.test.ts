@@ -1,9 +1,9 @@
 // A node never takes its application down. Vitest fails the run on any uncaught exception or unhandled rejection.
 
 import type { Client } from '@mendlog/client';
-import { NO_NOTES, type NodeNotes } from '@mendlog/core';
+import type { NodeNotes } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine';
 import { createNode } from '@mendlog/node';
-import { MemoryStore } from '@mendlog/node/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
@@ -48,7 +48,10 @@ function faultyStore(node: string, fault: Fault): MemoryStore {
 function memoryNotes(): NodeNotes {
   let saved: ReturnType<Required<NodeNotes>['membership']>;
   return {
-    ...NO_NOTES,
+    layout: () => undefined,
+    putLayout: async () => {},
+    sureMs: () => undefined,
+    putSureMs: async () => {},
     membership: () => saved,
     async putMembership(note) {
       saved = note;

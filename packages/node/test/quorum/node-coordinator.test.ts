@@ -1,6 +1,8 @@
 // The coordinator in isolation: requests in flight settle, even if the node closes meanwhile.
 
-import { encodeDraft, MemoryStore, MendlogError, packItems } from '@mendlog/core';
+import { encodeDraft, MendlogError, packItems } from '@mendlog/core';
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { version } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -12,7 +14,7 @@ import { staticView } from '../support/static-view.ts';
 
 /** Two peers that appear alive but refuse connections. */
 function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}): NodeCoordinator {
-  const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
+  const store = completeStore(new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf }));
   return new NodeCoordinator({
     store,
     placedWrites: store,

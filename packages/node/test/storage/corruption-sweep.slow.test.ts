@@ -19,7 +19,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient, type Loss } from '@mendlog/client';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { createNode } from '@mendlog/node';
 import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { countOf } from '@mendlog/test-support/count';

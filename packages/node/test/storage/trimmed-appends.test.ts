@@ -1,16 +1,16 @@
 // An append that is retried after its record was trimmed is stored only once, so a consumer that trims sees it once.
 import {
   appendKey,
+  type EngineStore,
   encodeDraft,
   type KeyState,
   LIMITS,
-  MemoryStore,
   packItems,
-  type Store,
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
 import type { WriteOutcome } from '@mendlog/core/quorum';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import type { Service } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { counters, frameOf, groupOf, version } from '@mendlog/test-support/records';
@@ -100,10 +100,10 @@ describe('trimmed appends: over the limit, the lowest keys are evicted and repor
   const kept = 200;
   afterEach(() => void Object.assign(LIMITS, { trimmedAppendsMax }));
 
-  const stateOf = (store: Store, number: number): KeyState | undefined =>
+  const stateOf = (store: EngineStore, number: number): KeyState | undefined =>
     store.keyStates('jobs', [appendKey(idOf(number))])[0];
 
-  async function expectForgotten(store: Store, reopened: () => Promise<Store>): Promise<void> {
+  async function expectForgotten(store: EngineStore, reopened: () => Promise<EngineStore>): Promise<void> {
     Object.assign(LIMITS, { trimmedAppendsMax: kept });
     const all = counters(1, 1000);
     const frames = all.map((counter) =>

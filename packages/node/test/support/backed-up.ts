@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeFrame, type Store } from '@mendlog/core';
+import { type EngineStore, encodeFrame } from '@mendlog/core';
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
 import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -80,7 +80,7 @@ export function keyed(counter: number, key: string, value: string): Uint8Array {
 }
 
 /** What a store says of its partitions, by name. */
-export function summariesOf(store: Store) {
+export function summariesOf(store: EngineStore) {
   return store
     .partitions()
     .map(({ partition, records, bytes, head, trimmedTo, root }) => ({
@@ -90,7 +90,7 @@ export function summariesOf(store: Store) {
 }
 
 /** The full contents of a store, read through its port. */
-export function held(store: Store) {
+export function held(store: EngineStore) {
   return summariesOf(store).map((summary) => ({
     ...summary,
     frames: framesOf(store, summary.partition).map(hex),

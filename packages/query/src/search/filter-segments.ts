@@ -141,7 +141,7 @@ function compressedRun(
   const top = wanted[0]?.index ?? 0;
   const rangeOf = (count: number): CompressedRange | undefined => {
     const counters = { from: segmentCounters(top - count + 1).from, to: segmentCounters(top).to };
-    return withTimesOf(compiled, store.compressedWithin?.(partition, counters, compiled.requiredTokens())).at(
+    return withTimesOf(compiled, store.compressedWithin(partition, counters, compiled.requiredTokens())).at(
       -1,
     );
   };
@@ -195,7 +195,7 @@ function* filterRecords(
 }
 
 function readSlice(store: FilterPorts['store'], partition: string, range: VersionRange): RangeScan {
-  const scanned = store.scanRange?.(partition, range, STEP_BYTES);
+  const scanned = store.scanRange(partition, range, STEP_BYTES);
   if (scanned !== undefined) return scanned;
   const { frames, truncated } = store.readRange(partition, range, STEP_BYTES);
   const last = truncated ? frames.at(-1) : undefined;

@@ -4,11 +4,11 @@
  */
 
 import {
-  type CompleteStore,
   type IndexRange,
   isSameRow,
   keyRangeOf,
   rowSpan,
+  type Store,
   unpackIndexedRows,
 } from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
@@ -48,10 +48,7 @@ export interface OutlineRow {
 const ANY_KEY = keyRangeOf({ prefix: '', limit: 1 });
 
 export function outlineOf(
-  store: Pick<
-    CompleteStore,
-    'rows' | 'head' | 'trimmedTo' | 'purgedTo' | 'summary' | 'supports' | 'listKeys'
-  >,
+  store: Pick<Store, 'rows' | 'head' | 'trimmedTo' | 'purgedTo' | 'summary' | 'supports' | 'listKeys'>,
   { partition, level, range, wantsCleanedTo }: OutlineRequest,
 ): Outline {
   const rows = store.rows(partition, level, [range]);

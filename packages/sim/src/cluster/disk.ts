@@ -4,16 +4,10 @@
  * acknowledging them.
  */
 
-import {
-  formatVersion,
-  MemoryDisk,
-  MemoryStore,
-  type MemoryStoreOptions,
-  MendlogError,
-  type Version,
-} from '@mendlog/core';
+import { formatVersion, MendlogError, type Version } from '@mendlog/core';
 import type { KnownLayout, TokenEntry } from '@mendlog/core/cluster';
 import type { ClusterIdentity, SeenPositions, StoreRun } from '@mendlog/core/repair';
+import { MemoryDisk, MemoryStore, type MemoryStoreOptions } from '@mendlog/engine/memory-store';
 import { loadKernel } from '@mendlog/merkle';
 import type { MembershipNote } from '@mendlog/node';
 import { BlockVolume } from '../storage/block-volume.ts';

@@ -5,9 +5,9 @@
 
 import { inspect } from 'node:util';
 import { toMendlogError } from '@mendlog/core';
+import { completeStore, lossesInMemory, NO_DISK } from '@mendlog/engine/adapter';
 import type { Log, NodeOptions } from '@mendlog/node';
 import {
-  NO_DISK,
   type NodeHandlers,
   NodeHealingHistory,
   type ReplicationObserver,
@@ -106,9 +106,10 @@ export class Machine {
     const blockStore = disk.volume && openMirrored(disk.volume, { world, disk, process, observer });
     this.blockStore = blockStore;
     const storage = {
-      store: blockStore ?? store,
+      store: blockStore ?? completeStore(store),
       notes: notesOf(disk, store),
       lineage: new SimLineage(disk, store, world.randomOf('IDs').uuid()),
+      lossStorage: lossesInMemory(),
       disk: NO_DISK,
       place: this.id,
       close: () =>

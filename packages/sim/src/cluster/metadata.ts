@@ -11,7 +11,7 @@ import type { Lineage } from '@mendlog/node/internal';
 import type { Disk, Metadata } from './disk.ts';
 import type { SimStore } from './store.ts';
 
-export function notesOf(disk: Disk, store: SimStore): NodeNotes {
+export function notesOf(disk: Disk, store: SimStore): Required<NodeNotes> {
   const { meta } = disk;
   return {
     layout: () => meta.layout,
@@ -35,6 +35,7 @@ export function notesOf(disk: Disk, store: SimStore): NodeNotes {
  * literal with getters as a hash table, and every heartbeat reads it.
  */
 export class SimLineage implements Lineage {
+  readonly importedInto = [];
   readonly #disk: Disk;
   readonly #meta: Metadata;
   readonly #store: SimStore;
@@ -109,6 +110,8 @@ export class SimLineage implements Lineage {
     this.#meta.backupMs = undefined;
     this.#meta.recoveryOrigins = [];
   }
+
+  forgetImport(): void {}
 
   seenPositions(): SeenPositions | undefined {
     return this.#meta.seen;

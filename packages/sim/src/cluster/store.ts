@@ -8,17 +8,17 @@ import {
   type IntegrityStep,
   itemsOf,
   type KeyState,
-  MemoryStore,
   type PackedGroup,
   type Page,
   type PartitionHandover,
   packItems,
-  type Store,
+  type EngineStore as Store,
   type StoreIntegrity,
   type TailPage,
   type Version,
 } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import type { MembershipNote } from '@mendlog/node';
 import type { SimProcess } from '../world/process.ts';
 import { type Disk, recordName, type StoredRecord } from './disk.ts';

@@ -1,10 +1,10 @@
 /**
  * Checks part of I30: no store holds both an erased record (the victim) and the eraser, the record that replaces it.
  */
-import { decodeFrame, eraserOf, frameIsEraser, type Store, victimOf } from '@mendlog/core';
+import { decodeFrame, type EngineStore, eraserOf, frameIsEraser, victimOf } from '@mendlog/core';
 
 /** Describes a record that the store holds together with its eraser, or returns undefined if there is none. */
-export function besideItsEraser(store: Store): string | undefined {
+export function besideItsEraser(store: EngineStore): string | undefined {
   const { records } = store.tail({ recordsMax: 2 ** 20, bytesMax: 2 ** 30 });
   const erased = new Set(
     records

@@ -668,7 +668,9 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'dropped-before-fetched',
     breaks: 'a recovering replica drops its records before it has fetched them again',
-    change: { condition: 'true' },
+    change: {
+      statement: 'await store.purge(partition, source.purgedTo); fetched = await copyByListing(source)',
+    },
     script: 'a replica restored from before a purge drops the deleted key and keeps the others',
     invariants: ['I13'],
   },

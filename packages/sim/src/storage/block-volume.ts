@@ -3,7 +3,8 @@
  * the seed.
  */
 
-import { type MemoryStoreOptions, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import type { MemoryStoreOptions } from '@mendlog/engine/memory-store';
 import {
   BlockStore,
   type BlockStoreOptions,

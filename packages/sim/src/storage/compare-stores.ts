@@ -2,6 +2,7 @@
 
 import {
   allRows,
+  type EngineStore,
   formatVersion,
   frameVersion,
   itemsOf,
@@ -9,19 +10,18 @@ import {
   keyRangeOf,
   LIMITS,
   listingEntries,
-  type MemoryStore,
   packItems,
   packKeyStates,
   putKey,
   type RecordKey,
   RUN_BITS,
   rangeOfCounters,
-  type Store,
   unpackIndexedRows,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
+import type { MemoryStore } from '@mendlog/engine/memory-store';
 import type { BlockStore } from '@mendlog/storage/engine';
 
 export interface Comparison {
@@ -71,7 +71,7 @@ export function textOf(value: unknown): string {
 }
 
 function* pairsOf(store: BlockStore, oracle: MemoryStore, comparison: Comparison): Generator<Pair> {
-  const both = (what: string, read: (one: Store) => unknown): Pair => [what, read(store), read(oracle)];
+  const both = (what: string, read: (one: EngineStore) => unknown): Pair => [what, read(store), read(oracle)];
   // This throws if a corrupt row has interrupted a command. The store then shows a part of that command, which is in its
   // journal, and the oracle gets it only from the replay.
   store.list('', EVERYTHING);

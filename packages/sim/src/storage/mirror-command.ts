@@ -1,15 +1,8 @@
 /** Repeats a block store's command on a MemoryStore, which then has to hold the same. */
 
-import {
-  type ApplyResult,
-  formatVersion,
-  itemsOf,
-  type MemoryDisk,
-  type MemoryStore,
-  type PackedGroup,
-  packItems,
-} from '@mendlog/core';
+import { type ApplyResult, formatVersion, itemsOf, type PackedGroup, packItems } from '@mendlog/core';
 import type { VoteNote } from '@mendlog/core/repair';
+import type { MemoryDisk, MemoryStore } from '@mendlog/engine/memory-store';
 import type { DecodedCommand } from '@mendlog/storage/engine';
 
 export interface Mirror {

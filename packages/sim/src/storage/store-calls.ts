@@ -6,13 +6,13 @@ import {
   formatVersion,
   type HintBatch,
   type LogRecord,
-  type MemoryStore,
   type PackedGroup,
   packItems,
   putKey,
   type RecordKey,
   type RecordSource,
 } from '@mendlog/core';
+import type { MemoryStore } from '@mendlog/engine/memory-store';
 import type { BlockStore } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.ts';
 

@@ -11,7 +11,6 @@ import {
   ArrivalListeners,
   type Arrived,
   type BlockShipping,
-  type ChangeTracking,
   type CheckScope,
   checkCounterJump,
   type DiscardRecords,
@@ -29,6 +28,7 @@ import {
   TAG_BYTES,
   unpackAppendClaims,
   type WipeProgress,
+  WriteHooks,
 } from '@mendlog/core';
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
@@ -67,6 +67,8 @@ const RELOAD_MS = 5000;
 
 export class BlockStore extends StoreReads implements Store {
   readonly storesErasers = true;
+  readonly supports = { arrivalsOf: true, handover: true, integrity: true, listKeys: true };
+  readonly hooks = new WriteHooks();
   readonly #options: BlockStoreOptions;
   readonly #listeners = new ArrivalListeners();
   readonly #fingerprints = new RootFingerprints(() => this.lastState.partitions);
@@ -104,9 +106,9 @@ export class BlockStore extends StoreReads implements Store {
     return this.#engine.state;
   }
 
-  readonly changeTracking: Required<ChangeTracking> = {
+  readonly changeTracking = {
     fingerprints: this.#fingerprints,
-    takeChanged: () => {
+    takeChanged: (): string[] => {
       const names = [...this.lastState.changedNames];
       this.lastState.changedNames.clear();
       return names;
@@ -178,18 +180,19 @@ export class BlockStore extends StoreReads implements Store {
     hints: readonly HintBatch[],
     source: RecordSource = 'write',
   ): Promise<ApplyResult> {
-    return this.#apply(groups, { hints, source });
+    const apply = () => this.hooks.timed(this.#apply(groups, { hints, source }));
+    return source === 'write' ? apply() : this.hooks.repairing(groups, source, apply);
   }
 
   async trim(partition: string, counter: number, retried: Uint8Array = NO_CLAIMS): Promise<void> {
     checkCounterJump(this.head(partition), counter);
     unpackAppendClaims(retried);
-    await this.run({ kind: 'trim', partition, counter, retried });
+    await this.hooks.timed(this.run({ kind: 'trim', partition, counter, retried }));
   }
 
   async fence(partition: string, counter: number, purgedTo: number): Promise<boolean> {
     checkCounterJump(this.head(partition), counter);
-    return (await this.#submit({ kind: 'fence', partition, counter, purgedTo })) === true;
+    return (await this.hooks.timed(this.#submit({ kind: 'fence', partition, counter, purgedTo }))) === true;
   }
 
   async purge(name: string, counter: number): Promise<void> {
@@ -326,9 +329,11 @@ export class BlockStore extends StoreReads implements Store {
   }
 
   putCatalogEntries(entries: readonly CatalogSlot[]): Promise<void> {
-    return this.putDocuments(
-      'catalog',
-      entries.map((entry) => [entry.partition, entry]),
+    return this.hooks.timed(
+      this.putDocuments(
+        'catalog',
+        entries.map((entry) => [entry.partition, entry]),
+      ),
     );
   }
 
@@ -368,6 +373,7 @@ export class BlockStore extends StoreReads implements Store {
     all: readonly PackedGroup[],
     fields: Omit<ApplyCommand, 'kind' | 'groups' | 'repairs'>,
   ): Promise<ApplyResult> {
+    this.hooks.admit();
     const packed = all.filter(({ ends }) => ends.length > 0);
     let to = 0;
     const groups = packed.map((group): CommandGroup => {

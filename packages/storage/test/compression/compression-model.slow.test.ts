@@ -1,14 +1,7 @@
 // Model test: after random changes, a store that compresses its blocks returns the same results as an oracle store.
-import {
-  allRows,
-  appendKey,
-  frameCounter,
-  itemsOf,
-  MemoryStore,
-  rangeOfCounters,
-  type Store,
-} from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { allRows, appendKey, type EngineStore, frameCounter, itemsOf, rangeOfCounters } from '@mendlog/core';
+import { Seeded } from '@mendlog/engine/conformance';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import {
   appendIdOf,
   arrivedAfter,
@@ -28,10 +21,10 @@ const RUNS = scaled(2);
 const STEPS = 30;
 const PARTITIONS = ['keyed', 'plain', 'slow'];
 
-type Change = (store: Store) => Promise<unknown>;
+type Change = (store: EngineStore) => Promise<unknown>;
 
 /** Each returns a change that is made to both stores. */
-function changesOf(random: Seeded, oracle: Store): [() => Change, number][] {
+function changesOf(random: Seeded, oracle: EngineStore): [() => Change, number][] {
   const fresh = (partition: string, count: number) => {
     const head = oracle.head(partition);
     const frameOf = partition === 'plain' ? lineFrame : keyedLineFrame;
@@ -81,7 +74,7 @@ function changesOf(random: Seeded, oracle: Store): [() => Change, number][] {
   ];
 }
 
-function snapshotOf(store: Store, partition: string, probes: readonly number[]) {
+function snapshotOf(store: EngineStore, partition: string, probes: readonly number[]) {
   const { records, bytes, head, root } = store.summary(partition) ?? {};
   const ranges = probes.flatMap((from) =>
     [false, true].map((descending) => ({
@@ -103,7 +96,7 @@ function snapshotOf(store: Store, partition: string, probes: readonly number[]) 
 }
 
 /** Returns the number of compressed ranges. */
-function expectRangesOf(store: Store, oracle: Store, partition: string): number {
+function expectRangesOf(store: EngineStore, oracle: EngineStore, partition: string): number {
   const all = framesOf(oracle, partition);
   const ranges = rangesOf(store, partition);
   for (const { counters, records, blocks } of ranges) {
@@ -118,7 +111,7 @@ function expectRangesOf(store: Store, oracle: Store, partition: string): number 
 }
 
 /** The live records in arrival order, with their cursors. */
-function arrivalsOf(store: Store, oracle: Store, partitions?: ReadonlySet<string>): string {
+function arrivalsOf(store: EngineStore, oracle: EngineStore, partitions?: ReadonlySet<string>): string {
   const live = new Set(
     PARTITIONS.flatMap((name) => framesOf(oracle, name).map((frame) => name + hex(frame))),
   );

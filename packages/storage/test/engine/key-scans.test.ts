@@ -1,8 +1,9 @@
 // The bounds of key scans and of their cache. The conformance suite checks what the pages hold.
-import { type KeyScanPage, keyRangeOf, LIMITS, type RecordKey, RUN_BITS, type Store } from '@mendlog/core';
+import { type KeyScanPage, keyRangeOf, LIMITS, type RecordKey, RUN_BITS } from '@mendlog/core';
 import { BlockDisk } from '@mendlog/test-support/block-store';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
+import type { BlockStore } from '../../src/engine/block-store.ts';
 import { type KeyRun, RunCache } from '../../src/engine/index/run-cache.ts';
 import { SCANNED_ROWS_MAX } from '../../src/engine/reads/key-scans.ts';
 
@@ -13,7 +14,7 @@ const tombstonesOf = (from: number, to: number) =>
     counters(from, to).map((n) => frameOf(n, '', { key: keyOf(n), tombstone: true })),
   );
 
-function pagesOf(store: Required<Pick<Store, 'scanKeys'>>, runBits: number): KeyScanPage[] {
+function pagesOf(store: Pick<BlockStore, 'scanKeys'>, runBits: number): KeyScanPage[] {
   const pages: KeyScanPage[] = [];
   let after: RecordKey | undefined;
   do {

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { appendKey, formatVersion } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { appendIdOf, arrivedAfter, joined, keyedLineFrame, lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf, hintFor, version } from '@mendlog/test-support/records';

@@ -1,5 +1,6 @@
-import { completeStore, type Store } from '@mendlog/core';
+import type { Store } from '@mendlog/core';
 import { type Retention, RetentionPass } from '@mendlog/core/extensions';
+import { completeStore } from '@mendlog/engine/adapter';
 import { lineFrame, writeLines } from '@mendlog/test-support/log-lines';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';

@@ -3,12 +3,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   appendKey,
+  type EngineStore,
   encodeFrame,
   type PackedGroup,
   putKey,
   type RecordKey,
   type RecordSource,
-  type Store,
 } from '@mendlog/core';
 import { groupOf, version } from '@mendlog/test-support/records';
 import { spoilIndex } from '@mendlog/test-support/spoil-frame';
@@ -98,7 +98,7 @@ export interface Real {
 interface Work {
   readonly name: string;
   /** In this order, all at once. */
-  deeds(oracle: Store, manner: Manner): readonly Deed[];
+  deeds(oracle: EngineStore, manner: Manner): readonly Deed[];
   /** What was removed by it may be there still when it has ended. */
   readonly leavesWork: boolean;
 }
@@ -126,7 +126,7 @@ function raiseOf(what: 'trim' | 'fence' | 'purge', partition: string, to: number
 
 type StoreCommand = fc.AsyncCommand<Oracle, Real>;
 
-const followed = new WeakMap<Store, Map<string, unknown>>();
+const followed = new WeakMap<EngineStore, Map<string, unknown>>();
 
 /** The summaries as somebody has them who looks only at what the store says has changed. */
 function trackedSummaries(store: LmdbStore): unknown[] {

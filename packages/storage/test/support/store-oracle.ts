@@ -1,16 +1,17 @@
 // The in-memory store as the oracle of the LMDB store. It records its operations, so that after a crash it can go
 // back to the state that the LMDB store had reached.
-import { MemoryStore, type Store } from '@mendlog/core';
+import type { EngineStore } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 
 /** Something that is done to a store, to either of the two alike. */
-export type Deed = (store: Store) => Promise<unknown>;
+export type Deed = (store: EngineStore) => Promise<unknown>;
 
 export class Oracle {
   #deeds: readonly Deed[] = [];
   #store = new MemoryStore({ storeId: 'oracle', kernel, tagKeyOf });
 
-  get store(): Store {
+  get store(): EngineStore {
     return this.#store;
   }
 

@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import {
   decodeFrame,
+  type EngineStore,
   encodeFrame,
   expectSameRecord,
   ImportConflicts,
@@ -13,7 +14,6 @@ import {
   MendlogError,
   originFromBits,
   putKey,
-  type Store,
   type Version,
 } from '@mendlog/core';
 
@@ -27,7 +27,7 @@ export interface ImportConflictResolverOptions {
 }
 
 export class ImportConflictResolver {
-  readonly #store: Store;
+  readonly #store: EngineStore;
   readonly #partition: string;
   readonly #options: ImportConflictResolverOptions;
   readonly conflicts: ImportConflicts;
@@ -35,7 +35,7 @@ export class ImportConflictResolver {
   readonly #origin = originFromBits(randomBytes(8).readBigUInt64BE());
   #head: number;
 
-  constructor(store: Store, partition: string, options: ImportConflictResolverOptions) {
+  constructor(store: EngineStore, partition: string, options: ImportConflictResolverOptions) {
     this.#store = store;
     this.#partition = partition;
     this.#options = options;

@@ -1,4 +1,4 @@
-import type { Lineage, MembershipNote, Store } from '@mendlog/core';
+import type { Lineage, MembershipNote, EngineStore as Store } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 
 /** A store that may know the cluster that it belongs to. */

@@ -4,10 +4,10 @@
  */
 import {
   compareVersions,
+  type EngineStore,
   frameVersion,
   type ListingEntry,
   listingEntries,
-  type Store,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type Version,
@@ -29,7 +29,7 @@ export interface RecordPage {
  * Yields a partition's records page by page. Each page is a snapshot. A write between two pages appears in a later page
  * or not at all.
  */
-export function* recordPages(store: Store, partition: string): Generator<RecordPage> {
+export function* recordPages(store: EngineStore, partition: string): Generator<RecordPage> {
   let from: Version | undefined = VERSION_LOWEST;
   while (from !== undefined) {
     const range = { from, to: VERSION_HIGHEST, limit: PAGE_RECORDS };
@@ -45,7 +45,7 @@ export function* recordPages(store: Store, partition: string): Generator<RecordP
 
 /** Reads a prefix of the listed records. `passed` is its length, including corrupt records. */
 function framesOf(
-  store: Store,
+  store: EngineStore,
   partition: string,
   listed: readonly ListingEntry[],
 ): { frames: Uint8Array[]; passed: number } {

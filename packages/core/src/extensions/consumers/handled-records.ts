@@ -4,9 +4,7 @@
  * up.
  */
 import { LIMITS } from '../../common/limits.ts';
-import type { CompleteStore } from '../../ports/complete-store.ts';
-import { damagedBlocks } from '../../ports/damaged-blocks.ts';
-import type { ArrivalCursor } from '../../ports/store.ts';
+import type { ArrivalCursor, Store } from '../../ports/store.ts';
 import { rangeOfCounters } from '../../protocol/listing.ts';
 import { frameCounter } from '../../record/record.ts';
 
@@ -27,8 +25,8 @@ export interface Handled {
 }
 
 type Reads = Pick<
-  CompleteStore,
-  'storeId' | 'readRange' | 'arrivalsOf' | 'tail' | 'integrity' | 'trimmedTo' | 'rewrites'
+  Store,
+  'storeId' | 'readRange' | 'arrivalsOf' | 'tail' | 'integrity' | 'trimmedTo' | 'supports'
 >;
 
 const PAGE = { recordsMax: 1000, bytesMax: 4 * 1024 * 1024 };
@@ -44,9 +42,9 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
   const lastFrame = frames.at(-1);
   const to = !truncated ? request.to : lastFrame === undefined ? from : frameCounter(lastFrame);
   const corruptBefore = lowestCorrupt(store, partition);
-  const rewrites = store.rewrites(partition);
+  const rewrites = store.integrity.rewrites(partition);
   const unhandled = yield* lowestUnhandled(store, { ...request, to });
-  if (store.rewrites(partition) !== rewrites) return { to: from - 1, mayContinue: false };
+  if (store.integrity.rewrites(partition) !== rewrites) return { to: from - 1, mayContinue: false };
   // Use the corrupt records from both before and after the scan: one may have been repaired or found meanwhile.
   const lowest = Math.min(unhandled, corruptBefore, lowestCorrupt(store, partition));
   return lowest > to ? { to, mayContinue: true } : { to: Math.max(from, lowest) - 1, mayContinue: false };
@@ -58,10 +56,12 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
  */
 function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void, number> {
   const { partition, from } = request;
-  const located = store.arrivalsOf?.(partition, {
-    ...rangeOfCounters(request),
-    limit: LIMITS.batchRecordsMax,
-  });
+  const located = store.supports.arrivalsOf
+    ? store.arrivalsOf(partition, {
+        ...rangeOfCounters(request),
+        limit: LIMITS.batchRecordsMax,
+      })
+    : undefined;
   if (located?.next !== undefined) return from;
   const known = located && [...new Set(located.arrivals)].sort((a, b) => a - b);
   let [after, lowest] = [request.place, Number.POSITIVE_INFINITY];
@@ -87,7 +87,8 @@ function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void
 }
 
 function lowestCorrupt(store: Reads, partition: string): number {
-  return damagedBlocks(store)
+  return store.integrity
+    .damagedBlocks()
     .filter((block) => block.partition === partition)
     .reduce((lowest, { counters }) => Math.min(lowest, counters.from), Number.POSITIVE_INFINITY);
 }

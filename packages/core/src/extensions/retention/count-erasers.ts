@@ -3,12 +3,12 @@
  * erasing a record never removes another. They are trimmed with the records before them, or once they are the oldest
  * records and exceed the limit by themselves.
  */
-import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Store } from '../../ports/store.ts';
 import type { EraserTotals } from '../../ports/store-extensions.ts';
 
 /** Returns the erasers from a counter on, in ascending groups. Yields between pages. */
 export function* findErasers(
-  store: Pick<CompleteStore, 'erasers'>,
+  store: Pick<Store, 'erasers'>,
   partition: string,
   from: number,
 ): Generator<void, EraserTotals[]> {

@@ -1,7 +1,7 @@
 /** Applies retention to a partition page by page: which replicas to sync with first, and what to trim. */
 
 import { LIMITS } from '../../common/limits.ts';
-import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Store } from '../../ports/store.ts';
 import type { Retention } from '../../ports/stored/catalog.ts';
 import { versionsOfEntries } from '../../protocol/listing.ts';
 import { majorityOf } from '../../quorum/consistency-levels.ts';
@@ -41,8 +41,8 @@ export interface RetentionPage extends Uncounted {
  * the totals still include trimmed records, which would cause live ones to be trimmed in their place.
  */
 export function retentionPage(
-  store: Pick<CompleteStore, 'summary' | 'readRange' | 'list' | 'oldestSegments'> & {
-    readonly usage: Pick<CompleteStore['usage'], 'skipOlder'>;
+  store: Pick<Store, 'summary' | 'readRange' | 'list' | 'oldestSegments'> & {
+    readonly usage: Pick<Store['usage'], 'skipOlder'>;
   },
   partition: string,
   {

@@ -7,7 +7,7 @@
  * A leader that was down has missed writes and deletions. So before trimming it syncs with enough replicas to
  * form a majority, which gives it every acknowledged record.
  */
-import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Store } from '../../ports/store.ts';
 import type { Retention } from '../../ports/stored/catalog.ts';
 import { findErasers } from './count-erasers.ts';
 import { countTombstones } from './count-tombstones.ts';
@@ -19,7 +19,7 @@ export interface RetentionPassPorts {
   readonly partition: string;
   readonly primaries: readonly string[];
   readonly store: Pick<
-    CompleteStore,
+    Store,
     | 'summary'
     | 'readRange'
     | 'list'

@@ -1,6 +1,6 @@
 /** Finds the first record of a replica that a retention rule must keep. The generators yield after each page. */
 import type { IndexRange } from '../../digest/layout.ts';
-import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Store } from '../../ports/store.ts';
 import { versionsOfEntries } from '../../protocol/listing.ts';
 import { frameIsEraser, frameIsTombstone, frameVersion, readFrame } from '../../record/record.ts';
 import {
@@ -14,7 +14,7 @@ import {
 import { findErasers } from './count-erasers.ts';
 import { sumOf } from './max-age-and-size-limits.ts';
 
-type Reads = Pick<CompleteStore, 'erasers' | 'list' | 'readRange' | 'usage'>;
+type Reads = Pick<Store, 'erasers' | 'list' | 'readRange' | 'usage'>;
 
 interface RecordSearch extends IndexRange {
   readonly isKept: (frame: Uint8Array) => boolean;

@@ -1,13 +1,13 @@
 /** Describes where a replica's disk space goes, as slices of counters with their sizes and ages. */
 import { ALL_COUNTERS, type IndexRange } from '../../digest/layout.ts';
-import type { CompleteStore } from '../../ports/complete-store.ts';
+import type { Store } from '../../ports/store.ts';
 import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.ts';
 import { readFrame } from '../../record/record.ts';
 import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.ts';
 import { findErasers } from './count-erasers.ts';
 import { sumOf } from './max-age-and-size-limits.ts';
 
-type Reads = Pick<CompleteStore, 'erasers' | 'summary' | 'readRange' | 'usage'>;
+type Reads = Pick<Store, 'erasers' | 'summary' | 'readRange' | 'usage'>;
 
 /**
  * A run of a partition's records and their disk space. It ends at counter `to`, and begins after the next older slice.

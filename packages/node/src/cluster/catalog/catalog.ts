@@ -4,11 +4,11 @@
  */
 
 import {
-  type CompleteStore,
   compareVersions,
   MendlogError,
   ORIGIN_HIGHEST,
   placedAs,
+  type Store,
   type Version,
 } from '@mendlog/core';
 import {
@@ -35,7 +35,7 @@ import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import { PlacedWrites } from './placed-writes.ts';
 
 export interface CatalogOptions extends CommonParts<'self' | 'kernel' | 'secret'> {
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly placement: Pick<Placement, 'replicasWith' | 'isReplica' | 'replicaSet'>;
   /** The cluster's membership. If omitted, the set of nodes is taken to be fixed. */
   readonly view?: Pick<MembershipView, 'epoch' | 'onChange'>;
@@ -47,7 +47,7 @@ export interface CatalogOptions extends CommonParts<'self' | 'kernel' | 'secret'
 const CATALOG_KEY_NAME = '';
 
 export class Catalog {
-  readonly #store: CompleteStore;
+  readonly #store: Store;
   readonly #isInSync: () => boolean;
   readonly #state: CatalogState;
   readonly #hasMovedAway: (partition: string) => boolean;

@@ -13,7 +13,7 @@ import type { MembershipAdmin } from './membership-admin.ts';
 interface FoundingZonesOptions extends CommonParts<'runtime' | 'log' | 'peers' | 'view'> {
   readonly zone: string | undefined;
   readonly recovery: Pick<ReplicaRecovery, 'hasFounded' | 'isInSync'>;
-  readonly lineage: Pick<Lineage, 'hasData'> | undefined;
+  readonly lineage: Pick<Lineage, 'hasData'>;
 }
 
 const STEP_MS = 100;
@@ -42,9 +42,7 @@ export class FoundingZones {
   /** Whether the cluster is new, and the move that applies its zones has not ended yet. */
   get isPending(): boolean {
     const { view, recovery, lineage } = this.#options;
-    return (
-      this.#waiting.size > 0 && view.current.base === 0 && (recovery.hasFounded || lineage?.hasData === false)
-    );
+    return this.#waiting.size > 0 && view.current.base === 0 && (recovery.hasFounded || !lineage.hasData);
   }
 
   /** Whether this node's own zone is pending. Heartbeats report it, for the nodes that have no zone. */

@@ -8,7 +8,7 @@
  * A copy yields to client requests as healing does, and ends with the epoch in which it began.
  */
 
-import { type ArrivalCursor, type CompleteStore, chunksOf, decodePacked, MendlogError } from '@mendlog/core';
+import { type ArrivalCursor, chunksOf, decodePacked, MendlogError, type Store } from '@mendlog/core';
 import { idsOf, type Move } from '@mendlog/core/cluster';
 import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
 import type { MembershipView } from '../../peers/membership-view.ts';
@@ -24,7 +24,7 @@ import type { TokenSync } from '../tokens/token-sync.ts';
 
 export interface MoveCopierOptions
   extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings' | 'copier'> {
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly view: MembershipView;
   readonly peers: Peers;
   readonly pacer: HealingPacer;

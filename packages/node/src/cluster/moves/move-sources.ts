@@ -2,12 +2,12 @@
 import type { TailPage } from '@mendlog/core';
 import {
   type ArrivalCursor,
-  type CompleteStore,
   encodeItems,
   LIMITS,
   MendlogError,
   type RecordKey,
   rankedMembers,
+  type Store,
 } from '@mendlog/core';
 import type { Membership, Roster } from '@mendlog/core/cluster';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
@@ -19,7 +19,7 @@ import type { Catalog } from '../catalog/catalog.ts';
  * Returns a page of the partition's records that arrived after a cursor. Without a cursor, returns no records and a
  * cursor at the end of the arrival log.
  */
-export function arrivalsOf(store: CompleteStore, partition: string, after: ArrivalCursor | undefined) {
+export function arrivalsOf(store: Store, partition: string, after: ArrivalCursor | undefined) {
   const limits = { recordsMax: LIMITS.batchRecordsMax, bytesMax: PAGE_BYTES_MAX };
   const { records, cursor, atEnd, unreadable }: TailPage =
     after === undefined
@@ -34,7 +34,7 @@ export function arrivalsOf(store: CompleteStore, partition: string, after: Arriv
 
 /** Trims as far as the new replica has, and returns the highest trimmed append key of each partition that has one. */
 export async function trimmedKeysOf(
-  store: CompleteStore,
+  store: Store,
   trims: readonly { readonly partition: string; readonly counter: number }[],
 ): Promise<{ partition: string; key: RecordKey }[]> {
   await Promise.all(trims.map((trim) => adoptTrim(store, trim)));
@@ -52,7 +52,7 @@ const TRIM_STEPS_MAX = 1000;
  * Waits until the records trimmed up to `counter` have been removed. Each repeat of the trim waits for one step of the
  * removal. `cleaned()` may wait until all writes pause, so it is the last resort.
  */
-async function cleanedUpTo(store: CompleteStore, partition: string, counter: number): Promise<void> {
+async function cleanedUpTo(store: Store, partition: string, counter: number): Promise<void> {
   const isClean = (): boolean => (store.summary(partition)?.cleanedTo ?? counter) >= counter;
   for (let step = 0; step < TRIM_STEPS_MAX && !isClean(); step++) await store.trim(partition, counter);
   if (!isClean()) await store.cleaned();
@@ -63,11 +63,7 @@ async function cleanedUpTo(store: CompleteStore, partition: string, counter: num
  * node, so that the estimates of all nodes add up. Throws UNAVAILABLE.
  */
 export function plannedCopiesFrom(
-  {
-    self,
-    store,
-    catalog,
-  }: { readonly self: string; readonly store: CompleteStore; readonly catalog: Catalog },
+  { self, store, catalog }: { readonly self: string; readonly store: Store; readonly catalog: Catalog },
   { roster }: Membership,
   { to, gone }: { readonly to: Roster; readonly gone: readonly string[] },
 ): PlannedCopy[] {

@@ -13,7 +13,7 @@ import type { BallotResponse } from '../../protocol/membership-messages.ts';
 
 interface StoredMembershipOptions {
   readonly view: MembershipView;
-  readonly notes: NodeNotes;
+  readonly notes: Required<NodeNotes>;
   readonly isInSync: () => boolean;
   /** Resolves when the writes that were admitted so far have ended. */
   readonly drained: () => Promise<unknown>;
@@ -28,7 +28,7 @@ export class StoredMembership {
 
   constructor(options: StoredMembershipOptions) {
     this.#options = options;
-    this.#note = options.notes.membership?.() ?? {};
+    this.#note = options.notes.membership() ?? {};
     options.view.onAddress(() => {
       this.#hasNewAddress = true;
     });
@@ -114,8 +114,6 @@ export class StoredMembership {
 
   async #write(fields: MembershipNote): Promise<void> {
     const { view, notes } = this.#options;
-    if (notes.putMembership === undefined)
-      throw new MendlogError('BAD_CONFIG', 'this node has no place to store the members of its cluster');
     const note: MembershipNote = {
       ...this.#note,
       ...this.ballots,

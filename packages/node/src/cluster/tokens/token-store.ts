@@ -20,14 +20,8 @@ interface TokenDisk {
 /** The target size of a page of tokens, in bytes of JSON. */
 const PAGE_BYTES_TARGET = 512 * 1024;
 
-/** Reads a node's stored tokens. If its store cannot persist tokens, they count as lost (`isPartial`) at each start. */
-export function tokenDiskOf(notes: NodeNotes): TokenDisk {
-  const tokens = notes.tokens?.();
-  return {
-    tokens: tokens ?? [],
-    isPartial: tokens === undefined || notes.areTokensPartial?.() === true,
-    put: (all, isPartial) => notes.putTokens?.(all, isPartial),
-  };
+export function tokenDiskOf(notes: Required<NodeNotes>): TokenDisk {
+  return { tokens: notes.tokens(), isPartial: notes.areTokensPartial(), put: notes.putTokens };
 }
 
 export class TokenStore {

@@ -104,7 +104,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       return (await records.scan(partition, range, 'QUORUM')).frames;
     },
 
-    restores: () => options.lineage?.cluster?.undone ?? [],
+    restores: () => options.lineage.cluster?.undone ?? [],
 
     readHead: async (partition, level) => (await stores.bounds(partition, level)).head,
 

@@ -30,11 +30,11 @@ async function publishAll(
   signal: AbortSignal,
 ): Promise<void> {
   for (let failures = 0; !signal.aborted;) {
-    const [partition] = lineage?.importedInto ?? [];
+    const [partition] = lineage.importedInto;
     if (partition === undefined) return;
     try {
       await stored.noteImport(partition, Math.ceil(clocks.stampMs()));
-      lineage?.forgetImport?.(partition);
+      lineage.forgetImport(partition);
     } catch (thrown) {
       log.debug('an import cannot be reported to consumers yet', { error: toMendlogError(thrown).message });
       await runtime.pause(backoffMs(BACKOFF, ++failures, runtime.random()), signal);

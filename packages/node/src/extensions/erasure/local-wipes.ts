@@ -2,14 +2,14 @@
  * Runs this node's part of a cluster-wide wipe, which clears removed values from disk. Each wipe has an ID, and
  * continues for as long as its caller polls it.
  */
-import { type CompleteStore, MendlogError, messageOf } from '@mendlog/core';
+import { MendlogError, messageOf, type Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeWipe } from './messages.ts';
 
 interface LocalWipesParts {
   readonly self: string;
   readonly runtime: Runtime;
-  readonly store: CompleteStore;
+  readonly store: Store;
   /** Empties the caches outside the store. */
   readonly forgetValues: () => Promise<void>;
 }

@@ -1,6 +1,7 @@
 /** Options for `createNode`, validated by check-node-options.ts. */
 
-import type { NodeNotes, Store } from '@mendlog/core';
+import type { NodeNotes } from '@mendlog/core';
+import type { Store } from '@mendlog/engine';
 import type { HttpTimeouts } from '../../api/http/server.ts';
 import type { CertificateFiles } from '../../api/http/tls-certificates.ts';
 import type { Log } from '../../common/log.ts';

@@ -1,6 +1,6 @@
 /** Runs the healing history of a node: loads it, watches the replica, and saves and copies it in the background. */
 
-import type { CompleteStore, DiskTrouble } from '@mendlog/core';
+import type { DiskTrouble, Store } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import type { Metrics } from '../../api/metrics/metrics.ts';
@@ -23,14 +23,13 @@ const HistoryFile = z.object({ format: z.literal(1), entries: z.array(EntryShape
 type Saved = z.infer<typeof HistoryFile>;
 
 export interface HistoryContext extends CommonParts<'self' | 'runtime' | 'log'> {
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly metrics: Metrics;
 }
 
 export class NodeHealingHistory {
   /** The components to start the replica with, so that its healing is recorded. */
   readonly parts: {
-    readonly store: CompleteStore;
     readonly recorder: HealingRecorder;
     readonly deliveries: DeliveryCounter;
   };
@@ -56,11 +55,14 @@ export class NodeHealingHistory {
       onEvent: (kind, records) => metrics.healed(kind, records),
     });
     const deliveries = new DeliveryCounter(self, store, recorder);
-    this.parts = { store: deliveries.store, recorder, deliveries };
+    this.parts = { recorder, deliveries };
     this.#savedRevision = loadProblem === undefined ? recorder.log.revision : -1;
   }
 
-  watch(replica: Replica, disk: { readonly diskTrouble: DiskTrouble | undefined }): void {
+  watch(
+    replica: Replica,
+    disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexRepairs: number },
+  ): void {
     const { runtime, self, peers, placement, log, recovery, antiEntropy, losses, hints } = replica;
     const { recorder, deliveries } = this.parts;
     recorder.useClocks(replica.clocks);

@@ -1,19 +1,15 @@
-/**
- * Opens a node's store: LMDB in its data directory, or a custom store that the caller creates and closes.
- *
- * Replication uses only core's Store port. A custom engine need not provide the disk features in StoreDisk.
- */
+/** Opens a node's store: the built-in one in its data directory, or a custom store that the caller creates and closes. */
 
-import type { DiskTrouble } from '@mendlog/core';
 import {
   type DecodedSecret,
   type DigestKernel,
+  type DiskTrouble,
+  type EngineStore,
   MendlogError,
   messageOf,
-  NO_NOTES,
   type NodeNotes,
-  type Store,
 } from '@mendlog/core';
+import { adaptEngine, checkStoreTags } from '@mendlog/engine/adapter';
 import { isUnused, openStore, setAsideUnused } from '@mendlog/storage';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
@@ -26,13 +22,12 @@ import type { NodeOptions } from '../config/node-options.ts';
 import { type ChosenSecrets, chooseSecrets, correctGuess } from '../startup/choose-secret.ts';
 import { expectSameCluster } from '../startup/cluster-probe.ts';
 import { StartupWait } from '../startup/startup-wait.ts';
-import { checkStoreTags } from './custom-engine-check.ts';
 import { migrationNotices } from './migration-notices.ts';
 
 interface StoreDisk {
   readonly isIndexCorrupt: boolean;
   /** How often the store has repaired its index since it opened. */
-  readonly indexRepairs?: number;
+  readonly indexRepairs: number;
   /** Why the disk rejects writes, or undefined while it is writable. */
   readonly diskTrouble: DiskTrouble | undefined;
   /** Bytes that are in the journal, and not in blocks yet. */
@@ -134,7 +129,7 @@ async function storeInFolder(
   }
   await store.ready();
   const storedTokens = () => loadTokens(dataDir, onDamage);
-  const notes: NodeNotes = {
+  const notes: Required<NodeNotes> = {
     layout: () => store.layout(),
     putLayout: (layout) => store.putLayout(layout),
     membership: () => store.membership(),
@@ -158,21 +153,11 @@ async function storeInFolder(
 }
 
 /** The ID of the node that is using each custom store. */
-const owners = new WeakMap<Store, string>();
-
-export const NO_DISK: StoreDisk = {
-  diskTrouble: undefined,
-  indexLagBytes: 0,
-  storedBytes: {},
-  isIndexCorrupt: false,
-  backup: async () => {
-    throw new MendlogError('BAD_CONFIG', 'backups require a dataDir, but this node uses a custom store');
-  },
-};
+const owners = new WeakMap<EngineStore, string>();
 
 function customStore(
-  store: Store,
-  { id, notes = NO_NOTES }: NodeOptions,
+  store: EngineStore,
+  { id, notes }: NodeOptions,
   { runtime, kernel, secrets, log }: StorageContext,
 ): NodeStore {
   const owner = owners.get(store);
@@ -182,16 +167,20 @@ function customStore(
       `store is already in use by node ${owner}; each node needs its own store`,
     );
   const secret = longEnough(secrets.meant);
-  const unwatch = checkStoreTags(store, { runtime, kernel, secret, log });
-  owners.set(store, id);
+  const adapted = adaptEngine(store, notes);
   const close = async () => {
-    unwatch();
     owners.delete(store);
+    await adapted.store.close();
   };
+  try {
+    checkStoreTags(adapted.store, { runtime, kernel, secret, log });
+  } catch (cause) {
+    void close();
+    throw cause;
+  }
+  owners.set(store, id);
   return {
-    store,
-    disk: NO_DISK,
-    notes,
+    ...adapted,
     place: 'the custom store',
     secrets: { hashSecret: secret, accepted: [secret], sealed: [] },
     close,

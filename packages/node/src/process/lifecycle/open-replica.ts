@@ -1,6 +1,6 @@
 /** Opens a node's storage, and starts its replica on it. */
 
-import { completeStore, type DigestKernel } from '@mendlog/core';
+import type { DigestKernel } from '@mendlog/core';
 import { secretCheckText } from '@mendlog/storage/formats';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { supervise, tasksOf } from '@mendlog/transport/tasks';
@@ -79,17 +79,16 @@ export async function openReplica<Calls extends PeerCalls>(
   const metrics = new Metrics();
   const diskMonitor = new DiskMonitor({
     runtime,
-    store: completeStore(storage.store),
+    store: storage.store,
     diskStallMs: config.settings.diskStallMs,
     threadPool: ports.threadPool,
   });
-  const healing = ports.openHistory?.({ runtime, self: options.id, store: diskMonitor.store, metrics, log });
+  const healing = ports.openHistory?.({ runtime, self: options.id, store: storage.store, metrics, log });
   const replica = await startReplica<Calls>({
     ...config,
     ...ports,
     ...storage,
     runtime,
-    store: diskMonitor.store,
     ...healing?.parts,
     holdsFile: openHoldsFile(ports.openSideFile, log),
     diskMonitor,

@@ -16,13 +16,11 @@
 import {
   corruptVersionsAround,
   type DamagedBlock,
-  damagedBlocks,
   formatVersion,
   frameVersion,
   MendlogError,
   packItems,
   type RecordSource,
-  type StoreIntegrity,
   type Version,
 } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
@@ -34,7 +32,6 @@ import type { Placement } from '../../peers/placement.ts';
 import { framePages } from './frame-pages.ts';
 
 interface CorruptionRepairOptions extends CommonParts<'runtime' | 'log' | 'store' | 'peers'> {
-  readonly integrity: StoreIntegrity;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly rate: Pick<HealingRate, 'received' | 'waitMs'>;
   /** Checks the rest of the files in which corruption was found, a block per step. */
@@ -97,7 +94,7 @@ export class CorruptionRepair {
         ? failed.atMs > this.#peerReturnedMs
         : failed?.state === 'lost';
     };
-    return !this.#hasSuspects && damagedBlocks(this.#options.store).every(isDecided);
+    return !this.#hasSuspects && this.#options.store.integrity.damagedBlocks().every(isDecided);
   }
 
   /** Tries to repair the records that are known to be corrupt. Rejects only if the store cannot be read. */
@@ -144,7 +141,7 @@ export class CorruptionRepair {
   }
 
   #areLost(partition: string, versions: readonly Version[]): boolean {
-    const blocks = damagedBlocks(this.#options.store).filter((block) => this.isLost(block));
+    const blocks = this.#options.store.integrity.damagedBlocks().filter((block) => this.isLost(block));
     const lost = corruptVersionsAround(blocks, partition, counterSpan(versions));
     return versions.every((version) => lost.has(formatVersion(version)));
   }
@@ -188,7 +185,7 @@ export class CorruptionRepair {
         `${left.length} corrupt records of ${partition} may have an intact copy on ${unreached.join(', ')}`,
       );
     const { placeholders } = await peer.call.peer.placeholders.query({ partition, versions: left });
-    await this.#options.integrity.applyPlaceholders(partition, placeholders, { purgedTo });
+    await this.#options.store.integrity.applyPlaceholders(partition, placeholders, { purgedTo });
     await this.repair();
   }
 
@@ -202,9 +199,9 @@ export class CorruptionRepair {
   }
 
   async #repairAll(): Promise<void> {
-    const { runtime, store, integrity, rate, log, onPass } = this.#options;
+    const { runtime, store, rate, log, onPass } = this.#options;
     if (this.#hasSuspects) await this.#checkSuspects();
-    const damaged = damagedBlocks(store);
+    const damaged = store.integrity.damagedBlocks();
     const ids = new Set(damaged.map(({ id }) => id));
     this.#failed = new Map([...this.#failed].filter(([id]) => ids.has(id)));
     const [failedBefore, startMs] = [this.#failed.size, runtime.now()];
@@ -227,14 +224,14 @@ export class CorruptionRepair {
       if (wereLost) retriedRecords += left;
     }
     if (this.#failed.size > failedBefore)
-      await integrity
+      await store.integrity
         .rememberDamaged()
         .catch((error: unknown) => log.debug('could not persist the list of damaged blocks', { error }));
     onPass();
   }
 
   get #hasSuspects(): boolean {
-    return (this.#options.integrity.suspectPartitions?.().length ?? 0) > 0;
+    return this.#options.store.integrity.suspectPartitions().length > 0;
   }
 
   async #checkSuspects(): Promise<void> {
@@ -248,11 +245,11 @@ export class CorruptionRepair {
 
   /** Tries to repair the blocks, and records their new states. Resolves to the number of records still corrupt. */
   async #repairBlocks(partition: string, blocks: readonly DamagedBlock[]): Promise<number> {
-    const { runtime, store, integrity, placement, peers, log } = this.#options;
+    const { runtime, store, placement, peers, log } = this.#options;
     const atMs = runtime.now();
     const hasPeers = placement.replicaSet(partition).some((nodeId) => nodeId !== peers.self);
     const wanted = blocks.map((block) => (hasPeers ? block.versions() : []));
-    const missingFiles = integrity.missingFiles?.(blocks);
+    const missingFiles = store.integrity.missingFiles(blocks);
     const { left, unreached } = await this.#fetchIntact(partition, wanted.flat(), 'repair');
     this.#logReplaced(partition, wanted.flat().length - left.length, missingFiles);
     const isLeft = new Set(left.filter(({ counter }) => counter > store.trimmedTo(partition)));

@@ -86,12 +86,8 @@ export class PurgeAdoption {
     const stop = new AbortController();
     this.#stops.set(partition, stop);
     const source = { ...(await this.#sourceOf(partition, counter, stop.signal)), onProgress };
-    // @mutation dropped-before-fetched
-    if (store.adoptPurge === undefined) {
-      await store.purge(partition, source.purgedTo);
-      return await copyByListing(source);
-    }
     let fetched = 0;
+    // @mutation dropped-before-fetched
     await store.adoptPurge(partition, source.purgedTo, async (discard) => {
       let hasStale = false;
       fetched += await copyByListing(source, async () => {

@@ -4,15 +4,14 @@
  */
 import {
   type ApplyResult,
-  type CompleteStore,
   corruptVersionsAround,
-  damagedBlocks,
   formatVersion,
   frameTimeAt,
   frameTimeMs,
   frameVersion,
   itemsOf,
   type PackedGroup,
+  type Store,
 } from '@mendlog/core';
 import { counterSpan, type EntryKind, missingVersions, type PartitionCount } from '@mendlog/core/repair';
 import type { HealingRecorder } from './healing-recorder.ts';
@@ -28,8 +27,6 @@ interface CorruptFrame extends PartitionCount {
 }
 
 export class DeliveryCounter {
-  /** A wrapper of the given store that counts the repairs applied through it. Use it in place of the original. */
-  readonly store: CompleteStore;
   /**
    * The latest time at which this replica may have missed a write. A repaired record from before then counts as missed,
    * even if it is young enough to be in flight.
@@ -40,20 +37,17 @@ export class DeliveryCounter {
   /** The records that Merkle repair has added since the start. */
   merkleRecords = 0;
   readonly #self: string;
+  readonly #store: Store;
   readonly #recorder: HealingRecorder;
   /** Corrupt records whose intact copy is being stored. */
   readonly #replacing = new Set<string>();
 
-  constructor(self: string, store: CompleteStore, recorder: HealingRecorder) {
+  constructor(self: string, store: Store, recorder: HealingRecorder) {
     this.#self = self;
     this.#recorder = recorder;
-    const apply: CompleteStore['apply'] = (groups, hints, source) => {
-      if (source === undefined || source === 'write') return store.apply(groups, hints, source);
-      return this.count(source === 'repair' ? 'read-repair' : 'merkle-repair', groups, () =>
-        store.apply(groups, hints, source),
-      );
-    };
-    this.store = Object.assign(Object.create(store), { apply });
+    this.#store = store;
+    store.hooks.repairing = (groups, source, apply) =>
+      this.count(source === 'repair' ? 'read-repair' : 'merkle-repair', groups, apply);
   }
 
   /** Runs `apply`, and records what it has added or replaced. */
@@ -109,13 +103,13 @@ export class DeliveryCounter {
             missedToMs < nowMs &&
             group.ends.length > 0 &&
             frameTimeAt(group.bytes, group.ends.at(-2) ?? 0) > missedToMs;
-          if (!mayBeInFlight && !(isMixed && this.store.head(group.partition) > 0)) return whole(group);
+          if (!mayBeInFlight && !(isMixed && this.#store.head(group.partition) > 0)) return whole(group);
           const missed = [...itemsOf(group)].filter(
             (frame) => !mayBeInFlight || frameTimeMs(frame) <= missedToMs,
           );
           return share(
             whole(group),
-            missingVersions(this.store, group.partition, missed.map(frameVersion)).length,
+            missingVersions(this.#store, group.partition, missed.map(frameVersion)).length,
           );
         });
     } catch {
@@ -125,7 +119,7 @@ export class DeliveryCounter {
   }
 
   #corruptAmong(groups: readonly PackedGroup[]): CorruptFrame[] {
-    const damaged = damagedBlocks(this.store);
+    const damaged = this.#store.integrity.damagedBlocks();
     return [...new Set(damaged.map(({ partition }) => partition))].flatMap((partition) => {
       const frames = groups.flatMap((group) => (group.partition === partition ? [...itemsOf(group)] : []));
       const counters = counterSpan(frames.map(frameVersion));

@@ -20,7 +20,7 @@ const FOUNDING_MS = 3000;
 interface StateParts extends OutageParts {
   readonly deliveries: DeliveryCounter;
   readonly recovery: OutageParts['recovery'] & { withoutVote(): { readonly partitions: number } | undefined };
-  readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexRepairs?: number };
+  readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexRepairs: number };
   readonly antiEntropy: { readonly isPaused: boolean };
   readonly losses: { open(): readonly NodeLoss[]; damaged(): readonly DamagedBlock[] };
 }
@@ -99,7 +99,7 @@ export class StateWatcher {
 
   #observeCorruption(): void {
     const { peers, recorder, disk, losses } = this.#parts;
-    const { indexRepairs = 0 } = disk;
+    const { indexRepairs } = disk;
     if (indexRepairs > this.#indexRepairs)
       recorder.event({ kind: 'corruption-repaired', node: peers.self, reason: 'index' });
     this.#indexRepairs = indexRepairs;

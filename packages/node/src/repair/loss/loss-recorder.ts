@@ -4,7 +4,7 @@
  * losses that it has revealed.
  */
 import { createHash } from 'node:crypto';
-import { type DamagedBlock, damagedBlocks, messageOf } from '@mendlog/core';
+import { type DamagedBlock, messageOf } from '@mendlog/core';
 import {
   isOpenLoss,
   isSharedLoss,
@@ -29,7 +29,7 @@ import { type RecoveredParts, recoveredStore } from './recovered-store.ts';
 interface LossParts extends RecoveredParts, CommonParts<'incarnation' | 'log' | 'peers'> {
   readonly recovery: { readonly isInSync: boolean };
   readonly corruptRecords: { isLost(block: DamagedBlock): boolean };
-  readonly lossStorage?: LossStorage | undefined;
+  readonly lossStorage: LossStorage;
 }
 
 /** How long a closed loss is still reported by recent(). Live peers close their copies of it well within this time. */
@@ -52,7 +52,7 @@ export class LossRecorder implements LossWitness {
 
   constructor(parts: LossParts) {
     this.#parts = parts;
-    this.#storage = parts.lossStorage ?? inMemory();
+    this.#storage = parts.lossStorage;
     this.#isUnsaved = this.#storage.entries.some(isOpenLoss);
     // Update now, while undamaged partitions still match their digests from the last shutdown. Recovery may change
     // them.
@@ -98,7 +98,7 @@ export class LossRecorder implements LossWitness {
 
   /** The damaged blocks, without those whose loss an operator has acknowledged. */
   damaged(): DamagedBlock[] {
-    return unacknowledged(this.#storage.entries, damagedBlocks(this.#parts.store));
+    return unacknowledged(this.#storage.entries, this.#parts.store.integrity.damagedBlocks());
   }
 
   /** Marks a loss as acknowledged by an operator, and resolves when that is flushed. */
@@ -188,7 +188,7 @@ export class LossRecorder implements LossWitness {
   #withPeers(entry: LossEntry): LossEntry {
     const { self, peers, lineage } = this.#parts;
     const { founders = [], recovering = [], restored = [] } = entry.evidence ?? {};
-    const cluster = lineage?.cluster;
+    const cluster = lineage.cluster;
     const isFoundedAgain =
       founders.length > 0 &&
       cluster?.origin === 'founded' &&
@@ -204,7 +204,7 @@ export class LossRecorder implements LossWitness {
 
   #withCorruption(entries: readonly LossEntry[]): readonly LossEntry[] {
     const { self, clocks, store, peers, recovery, corruptRecords } = this.#parts;
-    const damaged = damagedBlocks(store);
+    const damaged = store.integrity.damagedBlocks();
     if (
       damaged.length === 0 &&
       !entries.some(({ status, accepted }) => status === 'lost' || accepted?.length)
@@ -216,7 +216,7 @@ export class LossRecorder implements LossWitness {
       nowMs: clocks.commonMs(),
       damaged,
       lost: isCurrent ? damaged.filter((block) => corruptRecords.isLost(block)) : [],
-      isChecking: (store.integrity?.suspectPartitions?.().length ?? 0) > 0,
+      isChecking: store.integrity.suspectPartitions().length > 0,
       identify: () => ({ id: this.#nextId(), places: this.#storage.places() }),
     });
   }
@@ -256,7 +256,7 @@ export class LossRecorder implements LossWitness {
     const ranges = entry.status === 'lost' ? entry.partitions : (entry.accepted ?? []);
     if (entry.cause !== 'corrupt records' || ranges.length === 0) return reported(entry);
     const names = new Set(ranges.map(({ partitionId }) => partitionId));
-    const blocks = damagedBlocks(store).filter(({ partition }) => names.has(partition));
+    const blocks = store.integrity.damagedBlocks().filter(({ partition }) => names.has(partition));
     const unreadable = new Set(blocks.map(({ partition }) => partition));
     const loss = reported(entry);
     return {
@@ -264,7 +264,7 @@ export class LossRecorder implements LossWitness {
       unreadable: loss.partitions
         .map(({ partitionId }) => partitionId)
         .filter((name) => unreadable.has(name)),
-      missingFiles: store.integrity?.missingFiles?.(blocks).slice(0, MISSING_FILES_MAX),
+      missingFiles: store.integrity.missingFiles(blocks).slice(0, MISSING_FILES_MAX),
     };
   }
 
@@ -283,15 +283,4 @@ function reported({ evidence: _, accepted: __, ...loss }: LossEntry): NodeLoss {
 function acknowledged(entry: LossEntry, closedMs: number): LossEntry {
   const accepted = entry.cause === 'corrupt records' ? entry.partitions : undefined;
   return { ...entry, status: 'acknowledged', closedMs, accepted, evidence: undefined };
-}
-
-function inMemory(): LossStorage {
-  const storage = {
-    entries: [] as readonly LossEntry[],
-    async save(entries: readonly LossEntry[]): Promise<void> {
-      storage.entries = entries;
-    },
-    places: () => [],
-  };
-  return storage;
 }

@@ -6,7 +6,7 @@ import type { CommonParts } from '../../peers/common-parts.ts';
 export interface RecoveredParts extends CommonParts<'self' | 'kernel' | 'store' | 'placement'> {
   readonly clocks: { commonMs(): number };
   readonly catalog: { existing(): readonly { readonly partition: string }[] };
-  readonly lineage?: Lineage | undefined;
+  readonly lineage: Lineage;
 }
 
 export function recoveredStore(parts: RecoveredParts): RecoveredStore {
@@ -17,7 +17,7 @@ export function recoveredStore(parts: RecoveredParts): RecoveredStore {
     partitions: [...store.partitions(), ...catalog.existing()].map(({ partition }) => partition),
     replicationFactor: placement.replicationFactor,
     members: placement.oldMembers,
-    hasData: lineage?.hasData === true,
+    hasData: lineage.hasData,
     replicasOf: (partition) => placement.oldReplicas(partition),
     heldUpTo(partition, upTo) {
       const { head = 0, trimmedTo = 0, records = 0, root: whole } = store.summary(partition) ?? {};

@@ -13,7 +13,7 @@ import { newestRecordMs } from '../../peers/newest-record.ts';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
 
 interface RejoinGuardOptions extends CommonParts<'self' | 'runtime' | 'store' | 'view'> {
-  readonly lineage?: Pick<Lineage, 'backupMs' | 'isReopened'> | undefined;
+  readonly lineage: Pick<Lineage, 'backupMs' | 'isReopened'>;
   readonly isAlive: (nodeId: string) => boolean;
 }
 
@@ -56,7 +56,7 @@ export class RejoinGuard {
   #hasMissed({ roster, base }: Membership): boolean {
     const { self, view, lineage } = this.#options;
     const { epoch, move } = view.current;
-    if (lineage?.isReopened !== true || base <= epoch || !idsOf(roster).includes(self)) return false;
+    if (!lineage.isReopened || base <= epoch || !idsOf(roster).includes(self)) return false;
     return move?.phase !== 'joint' || !hasSamePlacement(move.to, roster);
   }
 
@@ -66,7 +66,7 @@ export class RejoinGuard {
    */
   #mixedBackups({ node, votes }: Sender): string | undefined {
     const { self, view, lineage } = this.#options;
-    if (lineage?.backupMs === undefined || votes || view.standing !== 'member') return undefined;
+    if (lineage.backupMs === undefined || votes || view.standing !== 'member') return undefined;
     return (
       `the backup of ${self} is older than a membership change that ${node} knows of, so it may lack partitions. ` +
       `Unless a member that was not restored can be started, ${RESTORE_ADVICE}`

@@ -25,7 +25,7 @@ import type { ClusterGuard } from './cluster-guard.ts';
 
 export interface ReplicaRecoveryOptions
   extends CommonParts<'runtime' | 'log' | 'store' | 'peers' | 'view' | 'placement'> {
-  readonly lineage?: Pick<Lineage, 'backupMs'> | undefined;
+  readonly lineage: Pick<Lineage, 'backupMs'>;
   readonly isOnNetwork: boolean;
   /** Fetches a peer's catalog, which determines placement. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
@@ -33,7 +33,7 @@ export interface ReplicaRecoveryOptions
   readonly inheritCatalog: (nodeId: string) => Promise<void>;
   /** Stores a peer's tokens and revocations. */
   readonly inheritTokens: (nodeId: string) => Promise<void>;
-  readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'> | undefined;
+  readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'>;
   /** Whether the partition is placed here, and its replica count matches the one that a caller assumes. */
   readonly isPlacedHere: (partition: string, counted?: number) => boolean;
 }
@@ -136,12 +136,12 @@ export class ReplicaRecovery {
         storeId: store.storeId,
         others: this.#others,
         isWaiting: view.standing !== 'member',
-        mayHaveCallers: view.epoch === 0 && (lineage?.backupMs !== undefined || isOnNetwork),
+        mayHaveCallers: view.epoch === 0 && (lineage.backupMs !== undefined || isOnNetwork),
         // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
           view.epoch === 0 &&
           stored === undefined &&
-          cluster?.hasJoined !== true &&
+          !cluster.hasJoined &&
           store.partitions().every(({ records }) => records === 0),
         replicaSet: (partition) => placement.replicaSet(partition),
         isAlive: (nodeId) => peers.isAlive(nodeId),
@@ -347,7 +347,7 @@ export class ReplicaRecovery {
         await Promise.all([...others.map(inheritCatalog), ...others.map(inheritTokens)]);
       // A state of an earlier epoch has not caught up with the current replicas.
       if (marker.storeId !== store.storeId || state !== this.#state) return;
-      if (occasion !== 'peer changed') cluster?.inSync(marker);
+      if (occasion !== 'peer changed') cluster.inSync(marker);
       await store.putVoteNote(marker);
       this.#marker = marker;
     } catch (thrown) {

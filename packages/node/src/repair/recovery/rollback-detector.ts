@@ -115,7 +115,7 @@ export class RollbackDetector {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();
       onMissingWrites('outdated files');
-    } else if (lineage.backupMs === undefined && !(lineage.isRenewed && lineage.isReopened !== false))
+    } else if (lineage.backupMs === undefined && !(lineage.isRenewed && lineage.isReopened))
       onMissingWrites('replaced store');
     this.#raiseGeneration(seen.generation + 1);
   }

@@ -12,20 +12,14 @@
  * at 1 and `unreadableRecords` at 0.
  */
 
-import {
-  type CheckScope,
-  type CompleteStore,
-  damagedBlocks,
-  type IntegrityStep,
-  MendlogError,
-} from '@mendlog/core';
+import { type CheckScope, type IntegrityStep, MendlogError, type Store } from '@mendlog/core';
 import { recordsIn } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.ts';
 import { partitionFilter } from './partition-filter.ts';
 
 interface ScanParts extends CommonParts<'self' | 'runtime'> {
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly diskMonitor: { readonly problem: string | undefined };
   readonly scrubber: { check(scope: CheckScope): Iterator<IntegrityStep> };
   readonly corruptRecords: { readonly isSettled: boolean };
@@ -133,12 +127,12 @@ export class DeepScans {
       if (!corruptRecords.isSettled) return POLL_MS;
       const includes = partitionFilter(scan.request);
       scan.progress.unreadableRecords = recordsIn(
-        damagedBlocks(store).filter(({ partition }) => includes(partition)),
+        store.integrity.damagedBlocks().filter(({ partition }) => includes(partition)),
       );
       scan.progress.isDone = true;
       return 0;
     }
-    if (store.integrity.isIndexCorrupt?.() === true) {
+    if (store.integrity.isIndexCorrupt() === true) {
       if (nowMs - scan.paidAtMs < RELOAD_MS_MAX) return POLL_MS;
       throw new MendlogError('DISK_FAILED', 'the index is corrupt, and has not been rebuilt');
     }

@@ -3,7 +3,7 @@
  * was last verified and scrubbed (verified-times.ts).
  */
 
-import { type CompleteStore, chunksOf, LIMITS } from '@mendlog/core';
+import { chunksOf, LIMITS, type Store } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.ts';
@@ -22,7 +22,7 @@ export interface ProofExchangeParts extends ReaderParts, CommonParts<'diskMonito
     readonly isIndexCorrupt: boolean;
   };
   readonly losses: LossRecorder;
-  readonly store: CompleteStore;
+  readonly store: Store;
   readonly recovery: { readonly isInSync: boolean };
 }
 
@@ -49,7 +49,7 @@ export class ProofExchange {
     const corrupt = [
       ...new Set([
         ...this.#parts.losses.damaged().map(({ partition }) => partition),
-        ...(store.integrity.suspectPartitions?.() ?? []),
+        ...store.integrity.suspectPartitions(),
         ...losses
           .filter(({ status }) => status === 'lost')
           .flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),

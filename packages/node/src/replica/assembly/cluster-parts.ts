@@ -22,7 +22,7 @@ import { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import { LineageChecks } from '../../repair/recovery/lineage-checks.ts';
 import { RejoinGuard } from '../../repair/recovery/rejoin-guard.ts';
 import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.ts';
-import { canMove, type ReplicationContext } from './config.ts';
+import type { ReplicationContext } from './config.ts';
 
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   /**
@@ -40,7 +40,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly tokens: TokenStore;
   readonly tokenSync: TokenSync;
   readonly appendKeys: AppendKeyBinding;
-  readonly lineageChecks: LineageChecks | undefined;
+  readonly lineageChecks: LineageChecks;
   readonly rejoinGuard: RejoinGuard;
   readonly recovery: ReplicaRecovery;
   readonly foundingZones: FoundingZones;
@@ -70,7 +70,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     self,
     nodes,
     replicationFactor: layout.replicationFactor,
-    stored: notes.membership?.(),
+    stored: notes.membership(),
     joins: context.seeds.length > 0,
     hasRecords: () => store.partitions().some(({ records }) => records > 0),
   });
@@ -83,10 +83,9 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const placement: Placement = new Placement(layout.nodes, layout.replicationFactor, (partition) =>
     catalog.factorOf(partition),
   ).follow(view);
-  // The catalog stores writes and never repairs, so it bypasses the delivery counter's wrapper of the store.
   const catalog: Catalog = new Catalog({
     self,
-    store: diskMonitor.store,
+    store,
     kernel,
     secret,
     view,
@@ -123,30 +122,28 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       secretCheck: secretCheck,
       layout,
       ...recovery.greeting,
-      ...lineageChecks?.fieldsFor(nodeId),
+      ...lineageChecks.fieldsFor(nodeId),
     }),
-    admit: (heartbeat) => lineageChecks?.onResponse(heartbeat),
+    admit: (heartbeat) => lineageChecks.onResponse(heartbeat),
     admitEpoch(heartbeat, membership) {
-      lineageChecks?.cluster.admit(heartbeat, 'response');
+      lineageChecks.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);
     },
   });
-  const lineageChecks: LineageChecks | undefined =
-    lineage &&
-    new LineageChecks({
-      store,
-      runtime,
-      peers,
-      log,
-      incarnation,
-      isInSync,
-      lineage,
-      isUnused: () => catalog.size === 0 && load.isIdle(),
-      onRenewed() {
-        recovery.restart();
-        tokenSync.restart();
-      },
-    });
+  const lineageChecks: LineageChecks = new LineageChecks({
+    store,
+    runtime,
+    peers,
+    log,
+    incarnation,
+    isInSync,
+    lineage,
+    isUnused: () => catalog.size === 0 && load.isIdle(),
+    onRenewed() {
+      recovery.restart();
+      tokenSync.restart();
+    },
+  });
   const admission = new PeerAdmission({ peers, layout, secretCheck, log, process: incarnation });
   const clocks = new Clocks({
     runtime,
@@ -159,7 +156,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const catalogSync = new CatalogSync({ catalog, peers, log });
   const tokens = new TokenStore({ clocks, disk: tokenDisk });
   const tokenSync: TokenSync = new TokenSync({ runtime, peers, log, isInSync, tokens });
-  if (lineage?.backupMs !== undefined && tokenDisk.tokens.some(({ revoked }) => !revoked))
+  if (lineage.backupMs !== undefined && tokenDisk.tokens.some(({ revoked }) => !revoked))
     log.warn('tokens were restored from a backup; later revocations are lost unless another node has them', {
       backupAt: new Date(lineage.backupMs).toISOString(),
     });
@@ -175,11 +172,11 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
     inheritCatalog: (nodeId) => catalogSync.inherit(nodeId, (ballots) => storedMembership.inherit(ballots)),
     inheritTokens: (nodeId) => tokenSync.inherit(nodeId),
-    cluster: lineageChecks?.cluster,
+    cluster: lineageChecks.cluster,
     isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
   });
   // A store that cannot take part in a move would wait for its zone for ever.
-  const zone = canMove(context) ? context.zone : undefined;
+  const zone = store.supports.handover ? context.zone : undefined;
   const foundingZones = new FoundingZones({ runtime, log, peers, view, zone, recovery, lineage });
   const layoutRecorder = new LayoutRecorder({ notes, layout, peers, isInSync, log });
   const levelOf: ClusterParts['levelOf'] = (partition, level) =>

@@ -1,6 +1,5 @@
 /** The settings of replication, with defaults applied. See docs/configuration.md. */
 
-import type { CompleteStore } from '@mendlog/core';
 import type { ClusterLayout } from '@mendlog/core/cluster';
 import type { PeerKey } from '../../common/cluster-secret.ts';
 import type { DiskMonitor } from '../../peers/disk-monitor.ts';
@@ -26,13 +25,7 @@ export interface ReplicationConfig extends RequestSettings {
   readonly settings: NodeSettings;
 }
 
-/** Whether the node's storage supports membership changes. A custom one may not. */
-export function canMove({ store, notes }: ReplicationContext): boolean {
-  return store.supports.handover && notes.putMembership !== undefined;
-}
-
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
-  readonly store: CompleteStore;
   /** The peer calls of the extensions. */
   readonly extensionCalls: PeerCallTable;
   /** Times the writes to `store`. */

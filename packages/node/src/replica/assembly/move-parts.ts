@@ -15,7 +15,7 @@ import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.ts';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
 import type { MemberReport } from '../../protocol/membership-messages.ts';
 import type { ClusterParts } from './cluster-parts.ts';
-import { canMove, type ReplicationContext } from './config.ts';
+import type { ReplicationContext } from './config.ts';
 import type { RepairParts } from './repair-parts.ts';
 import type { ServingParts } from './serving-parts.ts';
 
@@ -76,7 +76,7 @@ export function startMoveParts(
   );
 
   const obstacleOf = (): string | undefined => {
-    if (!canMove(parts))
+    if (!store.supports.handover)
       return 'has a custom store that does not support membership changes (docs/engines.md)';
     if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
     const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;

@@ -1,6 +1,6 @@
 /** The second stage of a replica's startup: everything that finds and repairs differences in the background. */
 
-import type { FingerprintSource, StoreIntegrity } from '@mendlog/core';
+import type { FingerprintSource } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.ts';
 import { ChangedPartitions } from '../../repair/anti-entropy/changed-partitions.ts';
@@ -8,7 +8,6 @@ import { CorruptionRepair } from '../../repair/anti-entropy/corruption-repair.ts
 import { DivergenceDetector } from '../../repair/anti-entropy/divergence-detector.ts';
 import { PurgeAdoption } from '../../repair/anti-entropy/purge-adoption.ts';
 import { RepairPause } from '../../repair/anti-entropy/repair-pause.ts';
-import { SummaryFingerprints } from '../../repair/anti-entropy/summary-fingerprints.ts';
 import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.ts';
 import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.ts';
 import { RecordCopier } from '../../repair/copying/record-copier.ts';
@@ -30,7 +29,6 @@ import type { ReplicationContext } from './config.ts';
 
 export interface RepairParts {
   readonly copier: RecordCopier;
-  readonly integrity: StoreIntegrity;
   /** The partition fingerprints that the divergence detector compares. Undefined if this node does not run it. */
   readonly fingerprints: FingerprintSource | undefined;
   readonly detector: DivergenceDetector | undefined;
@@ -69,7 +67,6 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     peers,
     placement,
     log,
-    integrity,
     rate: copier.intake.rate,
     checkSuspects: () => scrubber.checkSuspects(),
     onPass: () => losses.update(),
@@ -89,7 +86,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     lineage,
     corruptRecords,
   });
-  if (parts.lineageChecks !== undefined) parts.lineageChecks.witness = losses;
+  parts.lineageChecks.witness = losses;
   followPeerLosses({ peers, log }, losses);
   const purges = new PurgeAdoption({
     store,
@@ -97,7 +94,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     placement,
     copier,
     corruptRecords,
-    recoveryOrigins: () => lineage?.recoveryOrigins ?? [],
+    recoveryOrigins: () => lineage.recoveryOrigins,
   });
   const antiEntropy: AntiEntropy = new AntiEntropy({
     store,
@@ -137,10 +134,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     onUnreadable: () => tasksOf(runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });
   parts.peers.fitness.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
-  const fingerprints =
-    settings.reconciliation.intervalMs === 0 || !store.supports.changeTracking
-      ? undefined
-      : (changeTracking.fingerprints ?? new SummaryFingerprints(store));
+  const fingerprints = settings.reconciliation.intervalMs === 0 ? undefined : changeTracking.fingerprints;
   const detector =
     fingerprints &&
     new DivergenceDetector({
@@ -230,13 +224,11 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     isClosed = true;
     scrubber.close();
     losses.close();
-    if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
     await Promise.all([purger.close(), purges.settled(), detector?.close()]);
     await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close(), holdsFile?.close()]);
   };
   return {
     copier,
-    integrity,
     fingerprints,
     detector,
     changedPartitions,

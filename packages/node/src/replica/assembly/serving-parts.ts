@@ -34,8 +34,8 @@ export interface ServingParts {
 export function startServingParts(parts: ReplicationContext & ClusterParts & RepairParts): ServingParts {
   const { runtime, log, kernel, observer, readRepair, readRepairChance, readTimeoutMs } = parts;
   const { writeTimeoutMs, store, incarnation, peers, placement, catalog, clocks, recovery } = parts;
-  const { lineageChecks, antiEntropy, changedPartitions, load, levelOf, hints, survey, integrity } = parts;
-  const { corruptRecords, fingerprints } = parts;
+  const { lineageChecks, antiEntropy, changedPartitions, load, levelOf, hints, survey } = parts;
+  const { corruptRecords } = parts;
   const metrics = observedMetrics(parts.metrics, parts.copier.intake.pacer);
   const coordinator = new NodeCoordinator({
     placement,
@@ -54,7 +54,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     readTimeoutMs,
     placedWrites: catalog.writes,
     nowMs: () => clocks.stampMs(),
-    onAcknowledged: (nodeId, position) => lineageChecks?.rollback.advance(nodeId, position),
+    onAcknowledged: (nodeId, position) => lineageChecks.rollback.advance(nodeId, position),
     mayDiffer: (partitions) => antiEntropy.repairSoon(partitions, 'divergence'),
   });
   load.follow(coordinator);
@@ -110,9 +110,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     survey,
     runtime,
     store,
-    integrity,
     corruptRecords,
-    fingerprints,
     placement,
     peers,
     recovery,

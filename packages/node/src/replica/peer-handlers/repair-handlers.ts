@@ -16,7 +16,7 @@ import type { Replica } from '../replica-lifecycle.ts';
 
 export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;
-  const { purges, integrity, fingerprints, trees, merkle } = replica;
+  const { purges, fingerprints, trees, merkle } = replica;
   const roots = new RootPages(store);
   const { intake } = replica.copier;
   /**
@@ -79,7 +79,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
     proofs: (page) => ({ proofs: replica.proofs.page(page) }),
     verified: (result) => replica.proofs.verified(result),
     placeholders: ({ partition, versions }) => ({
-      placeholders: integrity.placeholders(partition, versions),
+      placeholders: store.integrity.placeholders(partition, versions),
     }),
     repair: async ({ partition, reason, nodes, priority }) => ({
       jobId: await antiEntropy.queue(partition, reason, { nodes, priority }),

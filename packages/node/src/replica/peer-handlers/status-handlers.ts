@@ -42,7 +42,7 @@ export function statusHandlers(
     try {
       admission.expectCompatible(sender);
       if (state === undefined || !view.isNews(state)) return;
-      if (lineageChecks?.cluster.admit(sender, 'request') === false) return;
+      if (!lineageChecks.cluster.admit(sender, 'request')) return;
       replica.rejoinGuard.admit(sender, state);
       view.adopt(state);
     } catch (thrown) {
@@ -65,7 +65,7 @@ export function statusHandlers(
       const request = isPeer() ? sender : undefined;
       if (request !== undefined && url !== undefined) peers.advertised(request.node, url);
       if (from !== undefined) peers.heardFrom(from);
-      if (request !== undefined) lineageChecks?.onRequest(request);
+      if (request !== undefined) lineageChecks.onRequest(request);
       const response =
         request === undefined
           ? { ...recovery.greeting, knows: 'another' as const }
@@ -94,7 +94,7 @@ export function statusHandlers(
           membership: epochResponseTo(peers, membership),
         }),
         ...(sender === undefined && sealedSecret !== undefined && { sealedSecret }),
-        ...lineageChecks?.fieldsFor(request?.node),
+        ...lineageChecks.fieldsFor(request?.node),
         ...response,
       };
     },

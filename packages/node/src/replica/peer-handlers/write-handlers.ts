@@ -22,7 +22,7 @@ export function writeHandlers({
     trimmed,
     fenced,
     purged,
-    position: lineageChecks?.position,
+    position: lineageChecks.position,
   });
   return {
     heads: ({ partitions }) => ({ heads: coordinator.writes.reportHeads(partitions) }),

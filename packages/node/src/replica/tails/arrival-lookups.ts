@@ -1,12 +1,5 @@
 /** Lookups with which a tail translates its position in one replica's arrival order into a position in another's. */
-import {
-  type CompleteStore,
-  frameVersion,
-  LIMITS,
-  readVersion,
-  VERSION_BYTES,
-  writeVersion,
-} from '@mendlog/core';
+import { frameVersion, LIMITS, readVersion, type Store, VERSION_BYTES, writeVersion } from '@mendlog/core';
 import { hasReached, type TailEnd, type TailEndQuery } from '@mendlog/transport/tail';
 
 const PAGE = { recordsMax: LIMITS.rangesMax, bytesMax: 1024 * 1024 };
@@ -15,7 +8,7 @@ const PAGE = { recordsMax: LIMITS.rangesMax, bytesMax: 1024 * 1024 };
  * Returns the versions and arrival positions of the next records after the query's cursor, or undefined if one of them
  * is corrupt.
  */
-export function nextArrivals(store: CompleteStore, { partition, after }: TailEndQuery): TailEnd['next'] {
+export function nextArrivals(store: Store, { partition, after }: TailEndQuery): TailEnd['next'] {
   const { records, unreadable } = store.tail({
     ...PAGE,
     partitions: new Set([partition]),
@@ -32,11 +25,7 @@ export function nextArrivals(store: CompleteStore, { partition, after }: TailEnd
 }
 
 /** Counts how many of `versions`, from the first on, arrived at this replica at or before the query's cursor. */
-export function countArrived(
-  store: CompleteStore,
-  { partition, after }: TailEndQuery,
-  versions: Uint8Array,
-): number {
+export function countArrived(store: Store, { partition, after }: TailEndQuery, versions: Uint8Array): number {
   const view = new DataView(versions.buffer, versions.byteOffset, versions.byteLength);
   const total = Math.min(PAGE.recordsMax, Math.floor(versions.length / VERSION_BYTES));
   for (let i = 0; i < total; i++) {

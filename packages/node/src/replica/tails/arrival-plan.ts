@@ -44,11 +44,10 @@ export class ArrivalPlan {
     const { partition, first, fromCounter } = wanted;
     const end = store.arrivalEnd();
     const distance = end.arrival - first;
-    const arrivalsOf = distance > SHORT_DISTANCE ? store.arrivalsOf?.bind(store, partition) : undefined;
-    if (arrivalsOf === undefined) return undefined;
+    if (distance <= SHORT_DISTANCE || !store.supports.arrivalsOf) return undefined;
     const { records = 0, head = 0 } = store.summary(partition) ?? {};
     if (Math.min(records, head - fromCounter) > distance * RECORDS_PER_ENTRY) return undefined;
-    return new ArrivalPlan(arrivalsOf, { ...wanted, end, arrivalsMax });
+    return new ArrivalPlan((range) => store.arrivalsOf(partition, range), { ...wanted, end, arrivalsMax });
   }
 
   private constructor(

@@ -8,12 +8,12 @@
 
 import type { Version } from '@mendlog/core';
 import {
-  type CompleteStore,
   type CorruptVersions,
   formatVersion,
   frameCounter,
   frameIsEraser,
   frameTimeMs,
+  type Store,
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { TailQuery } from '@mendlog/transport/tail';
@@ -22,7 +22,7 @@ import { ArrivalWatch } from './arrival-watch.ts';
 
 export interface TailSource {
   readonly runtime: Runtime;
-  readonly store: CompleteStore;
+  readonly store: Store;
   /** Repairs records, and resolves to those that are lost. */
   readonly corruptRecords: {
     resolve(
@@ -106,11 +106,8 @@ export async function* tailPages(
   }
 }
 
-function marksOf(
-  store: CompleteStore,
-  partition: string,
-): Pick<TailedPage, 'trimmedTo' | 'purgedTo' | 'rewrites'> {
-  const rewrites = store.rewrites(partition);
+function marksOf(store: Store, partition: string): Pick<TailedPage, 'trimmedTo' | 'purgedTo' | 'rewrites'> {
+  const rewrites = store.integrity.rewrites(partition) ?? 0;
   return {
     trimmedTo: store.trimmedTo(partition),
     purgedTo: store.purgedTo(partition),
@@ -142,7 +139,7 @@ function filterOf({
 }
 
 /** Returns a counter below which no stored record passes the query's filter. */
-function lowestWanted(store: CompleteStore, { partition, fromVersion, fromTimeMs }: TailQuery): number {
+function lowestWanted(store: Store, { partition, fromVersion, fromTimeMs }: TailQuery): number {
   if (fromVersion === undefined || fromTimeMs === undefined) return fromVersion?.counter ?? 0;
   const later = { fromMs: fromTimeMs + 1, toMs: Number.MAX_SAFE_INTEGER };
   const [first] = store.timeRanges(partition, later, { from: 0, limit: 1 }).ranges;

@@ -1,15 +1,6 @@
 /** Serves tails at a replica, and reports the state by which clients compare replicas. */
 
-import {
-  type ArrivalCursor,
-  type CompleteStore,
-  damagedBlocks,
-  type FingerprintSource,
-  LIMITS,
-  MendlogError,
-  ROW_BYTES,
-  type StoreIntegrity,
-} from '@mendlog/core';
+import { type ArrivalCursor, LIMITS, MendlogError, ROW_BYTES, type Store } from '@mendlog/core';
 import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Clocks } from '../../peers/clocks.ts';
@@ -24,10 +15,8 @@ import { type TailSource, tailPages } from './tail-pages.ts';
 
 export interface TailsOptions extends HandoffLagOptions {
   readonly runtime: Runtime;
-  readonly store: CompleteStore;
-  readonly integrity: StoreIntegrity;
+  readonly store: Store;
   readonly corruptRecords: TailSource['corruptRecords'];
-  readonly fingerprints: FingerprintSource | undefined;
   readonly placement: Placement;
   readonly peers: Peers;
   readonly recovery: { isInSyncHere(partition: string): boolean };
@@ -43,17 +32,15 @@ export interface Tails extends Pick<RecordService, 'tail' | 'tailEnd' | 'tailNod
 const NOTHING = new Uint8Array(ROW_BYTES);
 
 export function createTails(options: TailsOptions): Tails {
-  const { store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
-  const source = store.changeTracking.fingerprints ?? options.fingerprints;
+  const { store, placement, peers, recovery, clocks, writeTimeoutMs } = options;
+  const source = store.changeTracking.fingerprints;
   const handoff = new HandoffLag(options);
   let open = 0;
-  // Each tail takes an arrival listener, and so do fingerprints that the store does not keep itself.
-  const reserved = Number(source !== store.changeTracking.fingerprints);
   const tailUsage = (): LimitUsage => ({
     limit: 'tails',
     node: peers.self,
     used: open,
-    max: LIMITS.arrivalListenersMax - reserved,
+    max: LIMITS.arrivalListenersMax,
   });
 
   const replicaSetOf = (partition: string): readonly string[] => {
@@ -94,7 +81,7 @@ export function createTails(options: TailsOptions): Tails {
       const timeMs = clocks.stampMs();
       const lagMs = handoff.currentMs();
       const next = withNext ? nextArrivals(store, query) : undefined;
-      const isIntact = !damagedBlocks(store).some((found) => found.partition === partition);
+      const isIntact = !store.integrity.damagedBlocks().some((found) => found.partition === partition);
       return {
         primaries,
         end: store.arrivalEnd(),
@@ -108,7 +95,7 @@ export function createTails(options: TailsOptions): Tails {
           passed: fingerprints.filter((one) => unknown?.has(one) === false),
           isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
           isIntact,
-          rewrites: integrity.rewrites?.(partition),
+          rewrites: store.integrity.rewrites(partition),
           timeMs,
           settledMs: lagMs === undefined ? undefined : timeMs - lagMs - writeTimeoutMs,
         },

@@ -1,5 +1,6 @@
 // The node that a partition is copied from during a membership change.
-import { completeStore, LIMITS } from '@mendlog/core';
+import { LIMITS } from '@mendlog/core';
+import { completeStore } from '@mendlog/engine/adapter';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';

@@ -1,7 +1,7 @@
 // Each scenario runs on an ordinary and on a serial partition of one cluster, and must have the same results on both.
 
 import type { Client, Partition } from '@mendlog/client';
-import { MemoryStore } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createNode } from '@mendlog/node';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';

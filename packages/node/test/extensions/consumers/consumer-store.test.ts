@@ -1,4 +1,4 @@
-import { MemoryStore } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { ConsumerStore } from '../../../src/extensions/consumers/consumer-store.ts';

@@ -1,7 +1,7 @@
 // Searches that meet records of which no replica has an intact copy.
 
 import { MendlogError } from '@mendlog/core';
-import { Seeded } from '@mendlog/core/conformance';
+import { Seeded } from '@mendlog/engine/conformance';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters } from '@mendlog/test-support/records';

@@ -1,5 +1,5 @@
 // When a corrupt record counts as lost. recovery.slow.test.ts covers the repair on real nodes.
-import { damagedBlocks, type Store } from '@mendlog/core';
+import type { Store } from '@mendlog/core';
 import { version } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
 import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.ts';
@@ -18,7 +18,7 @@ test.each([
       rememberDamaged: async () => {},
     };
     const store = { trimmedTo: () => state.trimmedTo, integrity } as unknown as Store;
-    const lost = () => damagedBlocks(store).filter((block) => records.isLost(block));
+    const lost = () => store.integrity.damagedBlocks().filter((block) => records.isLost(block));
     const records = new CorruptionRepair({
       runtime: { now: () => state.nowMs, setInterval() {} },
       store,

@@ -1,5 +1,6 @@
 // Hints and anti-entropy jobs when things go wrong: expiry, failed attempts, restarts, schedule, priorities.
-import { encodePacked, LIMITS, MemoryStore, preferenceList } from '@mendlog/core';
+import { encodePacked, LIMITS, preferenceList } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createNode, type Jobs, type Service } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';

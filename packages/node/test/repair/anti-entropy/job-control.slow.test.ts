@@ -1,7 +1,8 @@
 // Watching, pausing and cancelling jobs on real nodes. A rate limit keeps the jobs running.
 import { readFileSync } from 'node:fs';
 import type { ClusterAdmin } from '@mendlog/client';
-import { encodePacked, MemoryStore } from '@mendlog/core';
+import { encodePacked } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';

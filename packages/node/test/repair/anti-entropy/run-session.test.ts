@@ -1,7 +1,9 @@
 // runSession(), which performs the I/O of an anti-entropy session, against peers that omit or duplicate records.
 
-import { encodePacked, itemsOf, MemoryStore, packItems, unpackRecordItems } from '@mendlog/core';
+import { encodePacked, itemsOf, packItems, unpackRecordItems } from '@mendlog/core';
 import { replicaSummary, serveItems } from '@mendlog/core/repair';
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
@@ -47,9 +49,9 @@ function sidesWith(change: (items: Items) => Items): { sides: RepairPeers; here:
   };
   // Of a connection the session calls nothing else here.
   const sides = {
-    store: here,
+    store: completeStore(here),
     kernel,
-    link: copierOf(here).linkTo('there'),
+    link: copierOf(completeStore(here)).linkTo('there'),
     onProgress() {},
     peer: { call: { peer } },
   } as unknown as RepairPeers;

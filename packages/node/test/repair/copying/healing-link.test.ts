@@ -1,7 +1,9 @@
 // Copying records between two stores over a simulated link with limited bandwidth and connection resets, in virtual
 // time.
-import { MemoryStore, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { bytesOfGroups, partitionFrames, replicaSummary } from '@mendlog/core/repair';
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -23,7 +25,7 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   const source = new MemoryStore({ storeId: 'source', kernel, tagKeyOf });
   const store = new MemoryStore({ storeId: 'target', kernel, tagKeyOf });
   source.applyNow([GROUP], []);
-  const receiver = copierOf(store, runtime);
+  const receiver = copierOf(completeStore(store), runtime);
   const { intake } = receiver;
   const arrived = { bytes: 0 };
   const carry = async (bytes: number) => {
@@ -34,7 +36,7 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   };
   const calls = {
     offer: { mutate: async (offer: Offer) => intake.offered(offer) },
-    sides: { query: async () => ({ sides: [replicaSummary(source, 'p')] }) },
+    sides: { query: async () => ({ sides: [replicaSummary(completeStore(source), 'p')] }) },
     rows: {
       query: async ({ level, ranges }: { level: number; ranges: [] }) => ({
         rows: source.rows('p', level, ranges),
@@ -42,7 +44,7 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
     },
     stretch: {
       async query(request: Parameters<typeof serveRange>[1]) {
-        const page = serveRange(source, request);
+        const page = serveRange(completeStore(source), request);
         await carry(page.packed.length);
         return page;
       },
@@ -50,7 +52,7 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   };
   const peer: PeerConnection = { call: Object.create({ peer: calls }) };
   const sender = (transmit = carry) => {
-    const link = copierOf(source, runtime).linkTo('target');
+    const link = copierOf(completeStore(source), runtime).linkTo('target');
     return () =>
       link.push(partitionFrames([GROUP]), {
         peer,
@@ -64,7 +66,15 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   const purges = { raise: async () => 0 };
   const stream = () =>
     streamRanges(
-      { runtime, kernel, store, peer, purges, link: receiver.linkTo('source'), onProgress() {} },
+      {
+        runtime,
+        kernel,
+        store: completeStore(store),
+        peer,
+        purges,
+        link: receiver.linkTo('source'),
+        onProgress() {},
+      },
       'p',
     );
   return {

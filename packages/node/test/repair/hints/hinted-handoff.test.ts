@@ -1,8 +1,10 @@
 // Hint replay pauses without loss while the target is overloaded. A corrupt, rejected or manually
 // dropped hint does not affect the others.
 
-import { MemoryStore, MendlogError, readCounter } from '@mendlog/core';
+import { MendlogError, readCounter } from '@mendlog/core';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { counters, frame, groupOf, hintFor } from '@mendlog/test-support/records';
@@ -29,7 +31,7 @@ async function setUp({
   /** The partitions whose records the target rejects. */
   rejected?: string[];
 } & Partial<Omit<HintedHandoffOptions, 'give'>> = {}) {
-  const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
+  const store = completeStore(new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf }));
   const write = (counter: number) => {
     const group = groupOf('p', [frame(counter, 'x'.repeat(valueBytes))]);
     return store.apply([group], [hintFor('n2', group)]);

@@ -1,6 +1,7 @@
 // Verification of replicas on request, on real nodes: the differences that it reports, its Merkle trees, and what a
 // token may see.
-import { encodePacked, MemoryStore } from '@mendlog/core';
+import { encodePacked } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createGateway, createNode, type Verification } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';

@@ -1,6 +1,8 @@
 // ArrivalWatch, with which a tail waits for new records of one partition: it skips the commits of other partitions
 // without a read, and misses no record.
-import { MemoryStore, packItems } from '@mendlog/core';
+import { packItems } from '@mendlog/core';
+import { completeStore } from '@mendlog/engine/adapter';
+import { MemoryStore } from '@mendlog/engine/memory-store';
 import { frame } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
@@ -33,7 +35,7 @@ const bring = (store: MemoryStore, partition: string, ...counters: number[]) =>
 test('arrival watch: commits to other partitions are skipped without a read (commits=100)', async () => {
   const store = newStore();
   await bring(store, 'mine', 1);
-  using watch = new ArrivalWatch(store, 'mine', undefined);
+  using watch = new ArrivalWatch(completeStore(store), 'mine', undefined);
   expect(watch.next(LIMITS).records).toHaveLength(1);
   const waiting = watch.arrival(undefined);
   for (let counter = 1; counter <= 100; counter++) await bring(store, 'other', counter);
@@ -51,7 +53,7 @@ test('arrival watch: commits to other partitions are skipped without a read (com
 test("arrival watch: records that arrive while a page is in use come next, and other partitions' records are skipped", async () => {
   const store = newStore();
   await bring(store, 'mine', 1, 2, 3);
-  using watch = new ArrivalWatch(store, 'mine', undefined);
+  using watch = new ArrivalWatch(completeStore(store), 'mine', undefined);
   expect(watch.next(LIMITS)).toMatchObject({ atEnd: false });
   await bring(store, 'mine', 4);
   await bring(store, 'other', 1);
@@ -66,7 +68,7 @@ test("arrival watch: records that arrive while a page is in use come next, and o
 
 test('arrival watch: a wait ends when its signal aborts or the watch is disposed', async () => {
   const store = newStore();
-  const watch = new ArrivalWatch(store, 'mine', undefined);
+  const watch = new ArrivalWatch(completeStore(store), 'mine', undefined);
   watch.next(LIMITS);
   const controller = new AbortController();
   const waiting = watch.arrival(controller.signal);

@@ -82,7 +82,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
 
     lastRecords: (request, caller) => replica.serial().lastRecords(request, caller),
     lost: ({ partition, range }) => findLost(replica, partition, range),
-    founders: () => replica.lineage?.cluster?.founders ?? [],
+    founders: () => replica.lineage.cluster?.founders ?? [],
 
     async load({ partition, packed, trimTo = 0 }) {
       expectNotBallots(partition);

@@ -127,11 +127,7 @@ export class ReplicaFilter {
   ): CompressedRange[] {
     return withTimesOf(
       compiled,
-      this.#options.store.compressedRanges?.(
-        partition,
-        { level: 1, index, digest },
-        compiled.requiredTokens(),
-      ),
+      this.#options.store.compressedRanges(partition, { level: 1, index, digest }, compiled.requiredTokens()),
     );
   }
 

@@ -1,0 +1,93 @@
+/** Stand-ins for the optional members of a store. */
+
+import {
+  type DamagedBlock,
+  type EngineStore,
+  type EraserPage,
+  formatVersion,
+  frameCounter,
+  frameIsEraser,
+  ORIGIN_LOWEST,
+  type PartitionHandover,
+  type Store,
+  type StoreUsage,
+  VERSION_HIGHEST,
+} from '@mendlog/core';
+
+const ERASER_PAGE = { records: 4096, bytes: 4 * 1024 * 1024 };
+
+export const NO_HANDOVER: PartitionHandover = {
+  discard: async () => {},
+  highestTrimmedKey: () => undefined,
+  forgetKeys: async () => {},
+};
+
+export function completeIntegrity(store: EngineStore): Store['integrity'] {
+  const { integrity } = store;
+  return {
+    checkSteps: (scope) => integrity?.checkSteps(scope) ?? [].values(),
+    damaged: () => integrity?.damaged() ?? [],
+    damagedBlocks: () => integrity?.damagedBlocks?.() ?? recordsAsBlocks(store),
+    missingFiles: (blocks) => integrity?.missingFiles?.(blocks) ?? [],
+    suspectPartitions: () => integrity?.suspectPartitions?.() ?? [],
+    checkSuspects: () => integrity?.checkSuspects?.() ?? [],
+    isIndexCorrupt: () => integrity?.isIndexCorrupt?.(),
+    rewrites: (partition) => integrity?.rewrites?.(partition),
+    rememberDamaged: async () => await integrity?.rememberDamaged(),
+    placeholders: (...args) => integrity?.placeholders(...args) ?? [],
+    applyPlaceholders: async (...args) => await integrity?.applyPlaceholders(...args),
+  };
+}
+
+/** The default for an engine without `damagedBlocks`: each corrupt record counts as a block of its own. */
+function recordsAsBlocks(store: EngineStore): DamagedBlock[] {
+  return (store.integrity?.damaged() ?? []).flatMap(({ partition, versions }) =>
+    versions
+      .filter(({ counter }) => counter > store.trimmedTo(partition))
+      .map((version) => ({
+        partition,
+        id: `${partition} ${formatVersion(version)}`,
+        records: 1,
+        counters: { from: version.counter, to: version.counter },
+        written: undefined,
+        versions: () => [version],
+      })),
+  );
+}
+
+/** The default for an engine without `usage`. It assumes that frames are stored uncompressed, and skips no records. */
+export function usageFromSummary(store: EngineStore): StoreUsage {
+  return {
+    extents(partition) {
+      const { cleanedTo = 0, head = 0, bytes = 0 } = store.summary(partition) ?? {};
+      return [{ from: cleanedTo + 1, to: head, bytes }];
+    },
+    checkpoint: async () => {},
+    approximateTimeMs: () => undefined,
+    skipOlder: (_partition, from) => from,
+    skipKeyless: (_partition, { from }) => from,
+  };
+}
+
+/** The default for an engine without `erasers`. */
+export function readErasers(store: EngineStore, partition: string, from: number): EraserPage {
+  if (store.storesErasers !== true) return { groups: [], next: undefined };
+  const range = { from: { counter: from, origin: ORIGIN_LOWEST }, to: VERSION_HIGHEST };
+  const { frames, truncated } = store.readRange(
+    partition,
+    { ...range, limit: ERASER_PAGE.records },
+    ERASER_PAGE.bytes,
+  );
+  // Several records may share the last counter, so the next page begins with it.
+  const last = truncated ? frames.at(-1) : undefined;
+  const next = last && Math.max(frameCounter(last), from + 1);
+  const groups = frames
+    .filter((frame) => frameIsEraser(frame) && frameCounter(frame) !== next)
+    .map((frame) => ({
+      from: frameCounter(frame),
+      to: frameCounter(frame),
+      records: 1,
+      bytes: frame.length,
+    }));
+  return { groups, next };
+}

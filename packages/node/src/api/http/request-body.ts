@@ -28,7 +28,8 @@ function arrivedBody(request: IncomingMessage): Buffer | undefined {
   const length = request.readableLength;
   if (length === 0 || length > UNCHARGED_JSON_BYTES || request.readableEncoding !== null) return undefined;
   if (length !== Number(request.headers['content-length']) || request.destroyed) return undefined;
-  const bytes: Buffer = request.read();
+  // Without a length, read() returns only the first chunk.
+  const bytes: Buffer = request.read(length);
   // Lets the request end and close.
   request.resume();
   return bytes;

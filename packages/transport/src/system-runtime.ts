@@ -15,17 +15,20 @@ const { queueMicrotask, performance } = globalThis;
 const { setTimeout: wait, setImmediate: nextIteration } = promised;
 const now = performance.now.bind(performance);
 
+/** A delay until a deadline is negative once that has passed. Node.js warns of such a delay. */
+const supported = (delayMs: number): number => Math.max(0, Math.min(delayMs, DELAY_MS_MAX));
+
 export const systemRuntime: Runtime = {
   now,
   wallMs: () => Date.now(),
-  setTimeout: (callback, delayMs) => setTimeout(callback, Math.min(delayMs, DELAY_MS_MAX)),
+  setTimeout: (callback, delayMs) => setTimeout(callback, supported(delayMs)),
   clearTimeout: (timer: NodeJS.Timeout | undefined) => clearTimeout(timer),
-  setInterval: (callback, delayMs) => setInterval(callback, delayMs),
+  setInterval: (callback, delayMs) => setInterval(callback, supported(delayMs)),
   clearInterval: (timer: NodeJS.Timeout | undefined) => clearInterval(timer),
   setImmediate: (callback) => setImmediate(callback),
   queueMicrotask: (callback) => queueMicrotask(callback),
   nextIteration: () => nextIteration(),
-  pause: (delayMs, signal) => wait(delayMs, undefined, signal && { signal }).catch(() => {}),
+  pause: (delayMs, signal) => wait(supported(delayMs), undefined, signal && { signal }).catch(() => {}),
   random: () => Math.random(),
   randomBytes,
   randomUUID,

@@ -39,6 +39,22 @@ export function uninitialized(length: number): Uint8Array {
   return plainView(Buffer.allocUnsafe(length));
 }
 
+const SLAB_BYTES = 32 * 1024;
+let slab = { buffer: new ArrayBuffer(0) as ArrayBufferLike, used: 0 };
+
+/**
+ * Like `uninitialized`, for bytes that are kept until the next checkpoint. In the pool of Node.js, each small write could
+ * keep 64 KiB of the application's garbage in memory.
+ */
+export function longLived(length: number): Uint8Array {
+  if (length > SLAB_BYTES / 8) return plainView(Buffer.allocUnsafeSlow(length));
+  if (slab.used + length > slab.buffer.byteLength)
+    slab = { buffer: Buffer.allocUnsafeSlow(SLAB_BYTES).buffer, used: 0 };
+  const bytes = new Uint8Array(slab.buffer, slab.used, length);
+  slab.used += 8 * Math.ceil(length / 8);
+  return bytes;
+}
+
 export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Array {
   return new Uint8Array(buffer, byteOffset, length);
 }

@@ -10,7 +10,7 @@ import { LIMITS, MendlogError, mayKeep, type PartitionSummary } from '@mendlog/c
 import { viewOf } from '../../bytes/view-of.ts';
 import type { EncodedBlock } from '../encoding/block-encoding.ts';
 import { cacheChecksums } from '../encoding/checksums.ts';
-import { type Frames, uninitialized } from '../encoding/frames.ts';
+import { type Frames, longLived } from '../encoding/frames.ts';
 import { tupleFormat } from '../tables/row-format.ts';
 
 /**
@@ -133,7 +133,7 @@ export function encodeCommand(
   const endsAt = HEAD_BYTES + fields.length;
   const framesAt = endsAt + 4 * records;
   const kept = groups.length === 1 && groups[0] && mayKeep(groups[0].bytes) ? groups[0].bytes : undefined;
-  const encoded = uninitialized(kept ? framesAt : framesAt + frameBytes);
+  const encoded = longLived(kept ? framesAt : framesAt + frameBytes);
   const [view, allEnds] = [viewOf(encoded), new Uint32Array(records)];
   view.setUint32(0, fields.length);
   view.setUint32(4, records);

@@ -3,7 +3,7 @@
 import { KEY_BYTES, TAG_BYTES } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.ts';
 import { ORDINALS } from '../blocks/positions.ts';
-import { type HashedFrames, uninitialized } from '../encoding/frames.ts';
+import { type HashedFrames, longLived } from '../encoding/frames.ts';
 import { higherKey } from '../index/append-index.ts';
 import { rowName } from '../index/metadata.ts';
 import { findRecord } from '../index/records.ts';
@@ -43,7 +43,7 @@ export function hashCommand(
     keys.set(state.partitions.get(partition)?.tagKey ?? state.tagKeyOf(partition), i * KEY_BYTES);
     groupEnds[i] = to;
   }
-  const tags = uninitialized(ends.length * TAG_BYTES);
+  const tags = longLived(ends.length * TAG_BYTES);
   state.kernel.groupTags(keys, groupEnds, bytes, ends, tags);
   return { command, frames: { bytes, ends, tags }, shipped };
 }

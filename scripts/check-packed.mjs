@@ -1,5 +1,5 @@
 // Packs `mendlog` and installs the tarball with npm into an empty project
-// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there.
+// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there, and bundles a page.
 //
 //   node scripts/check-packed.mjs [--git | --examples]
 //
@@ -17,7 +17,7 @@ const apps = path.join(root, 'scripts/packed-app');
 const runTimeoutMs = 60_000;
 const npmOptions = ['--prefer-offline', '--no-audit', '--no-fund'];
 const compiler = 'typescript@7.1.2';
-const tools = [compiler, 'jest@30.5.2'];
+const tools = [compiler, 'jest@30.5.2', 'esbuild@0.28.2', 'webpack@5.114.6', 'vite@8.4.6'];
 
 function run(what, command, args, options) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', ...options });
@@ -129,7 +129,8 @@ function checkPackage(folder, whole) {
   // The app lists no types, as with `tsc --init`.
   compile(project, { module: 'NodeNext', types: [] }, ['app.ts', 'light.ts']);
   compile(project, { module: 'ESNext', moduleResolution: 'Bundler' }, ['app.ts']);
-  for (const program of ['app.js', 'light.js', 'common.cjs']) node(program, [program], options);
+  for (const program of ['app.js', 'light.js', 'common.cjs', 'bundlers.js'])
+    node(program, [program], options);
   node('files.js', ['--enable-source-maps', 'files.js'], options);
   run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);

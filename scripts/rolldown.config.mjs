@@ -126,7 +126,10 @@ const code = {
   input: inputs({ ...EXPORTS, ...SEPARATE, ...PROGRAMS }),
   plugins: [programUrls, assets],
   // Otherwise each package is split by which of the commands use which of its modules.
-  treeshake: { moduleSideEffects: (id, isExternal) => isExternal || isOwn(id) || undefined },
+  // An unused import of a Node.js module must go: the bundler's own runtime has one, and the browser client loads that.
+  treeshake: {
+    moduleSideEffects: (id, isExternal) => (isExternal ? !id.startsWith('node:') : isOwn(id) || undefined),
+  },
   output: {
     dir: 'dist',
     chunkFileNames,

@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 import { createClient } from '@mendlog/client';
 import type { GrantedAccess, HandlerOptions } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createClient as createBrowserClient } from '../../browser/src/index.ts';
@@ -203,4 +204,43 @@ describe.each([
     ])
       expect(() => Reflect.apply(node.handler, node, ['/d', options])).toThrow('invalid handler options');
   });
+});
+
+test.each([false, true])(
+  'authorize: a node without a secret closes its own port (worker=%s)',
+  async (worker) => {
+    using folder = temporaryFolder();
+    await using node = await createNode({ dataDir: folder.path, worker });
+    await node.client().partition('audit').append('one');
+    const earlier = await upgrade(`${node.url}/trpc`);
+    expect(earlier.status).toBe(101);
+    const ended = once(earlier.socket, 'close');
+    const url = await mount(node, { authorize: () => READER });
+    await ended;
+
+    const refusal = await fetch(`${node.url}/api/scan/audit`);
+    expect([refusal.status, await refusal.text()]).toEqual([
+      401,
+      expect.stringContaining('give the node a secret'),
+    ]);
+    for (const path of ['/trpc', '/trpc/binary']) expect((await upgrade(node.url + path)).status).toBe(401);
+    await using direct = createClient({ nodes: [node.url] });
+    await expect(direct.partition('audit').read(1)).rejects.toThrow('its own port is closed');
+    expect(await statusOf(`${node.url}/readyz`)).toBe(200);
+
+    await using mounted = createClient({ nodes: [url] });
+    await node.client().partition('audit').append('two');
+    expect(await mounted.partition('audit').read(2)).toMatchObject({ value: 'two' });
+    const tail = mounted.partition('audit').tail({ from: 'start' });
+    expect((await tail.next()).value).toMatchObject({ value: 'one' });
+    await tail.return();
+  },
+);
+
+test('authorize: a cluster without a secret is refused, and keeps working', async () => {
+  await using cluster = await BareCluster.start(2);
+  expect(() => cluster.node('n1').handler('/logs', { authorize: () => READER })).toThrow(
+    'needs a cluster secret',
+  );
+  expect(await cluster.client('n1').partition('audit').append(1)).toMatchObject({ acks: 2 });
 });

@@ -32,7 +32,10 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     connect,
     close,
     [Symbol.asyncDispose]: close,
-    handler: handlerFactory(API.rest, node.requests, ownAccessMode(options)),
+    handler: handlerFactory(API.rest, node.requests, {
+      access: ownAccessMode(options),
+      onGated: () => closeUnguardedPort(node, options),
+    }),
     async ready(readyOptions) {
       checkNames('ready', readyOptions ?? {}, new Set(['timeoutMs', 'signal', 'synced']));
       await nodeReady(node, readyOptions);
@@ -49,6 +52,20 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   };
 }
 
+/**
+ * Without a secret, anyone could get around `authorize` on the node's own port, even by posing as a peer. So a lone node
+ * closes that port. Throws BAD_CONFIG for a node of a cluster, which needs it.
+ */
+function closeUnguardedPort(node: HostedNode, { secret, access, join }: NodeOptions): void {
+  if (secret !== undefined || access === 'open') return;
+  if (!node.service.isStandalone || join !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      'authorize needs a cluster secret: without one, anyone could read and delete all data on the ports of the nodes',
+    );
+  node.closePorts();
+}
+
 async function startInThisThread(options: NodeOptions): Promise<HostedNode> {
   const { startSystemNode } = await loadSystemNode();
   const { url, service, server, storage, readiness, close } = await startSystemNode(options);
@@ -59,6 +76,7 @@ async function startInThisThread(options: NodeOptions): Promise<HostedNode> {
     requests: server.requests,
     readiness,
     connect: () => server.connect(),
+    closePorts: server.closePorts,
     backup: (folder, backupOptions = {}) => storage.disk.backup(folder, backupOptions),
     close,
   };

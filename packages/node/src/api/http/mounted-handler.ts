@@ -26,12 +26,18 @@ export interface NodeHandler {
 
 type Requests = Pick<RequestRouter, 'answer' | 'upgrade'>;
 
-/** Returns `node.handler()`. `access` is the node's own setting. */
-export function handlerFactory(table: RouteTable, requests: Requests, access: AccessMode) {
+/** Returns `node.handler()`. `access` is the node's own setting. `onGated` may refuse a handler with `authorize`. */
+export function handlerFactory(
+  table: RouteTable,
+  requests: Requests,
+  { access, onGated }: { readonly access: AccessMode; onGated(): void },
+) {
   return (path: string, options: HandlerOptions = {}): NodeHandler => {
     checkHandlerOptions(options, access);
     const { authorize } = options;
-    return mountedHandler(path, { table, requests }, authorize && new LoginGate(authorize, options));
+    const handler = mountedHandler(path, { table, requests }, authorize && new LoginGate(authorize, options));
+    if (authorize !== undefined) onGated();
+    return handler;
   };
 }
 

@@ -13,10 +13,12 @@ import { type Optional, withDefaults } from '../../common/with-defaults.ts';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.ts';
 import { bind } from './bind.ts';
 import type { Drainable } from './graceful-shutdown.ts';
+import { serveProbe } from './livez-readyz.ts';
 import { LocalConnections } from './local-connections.ts';
-import { refuseRequest } from './malformed-request.ts';
+import { endWith, refuseRequest } from './malformed-request.ts';
 import type { Api } from './request-router.ts';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.ts';
+import { refuse } from './rest-responses.ts';
 import type { CertificateFiles } from './tls-certificates.ts';
 import { type FirstBytes, serveTlsToo } from './tls-detection.ts';
 import { asksForWebSocket } from './upgrade-offers.ts';
@@ -48,6 +50,8 @@ export interface ApiServer extends Drainable {
   connect(): Duplex | undefined;
   /** Serves a connection that another thread has accepted. */
   accept: LocalConnections['accept'];
+  /** Ends the connections to the listening ports, which serve only probes from then on. */
+  closePorts(): void;
   close(): Promise<void>;
   /** Tells the callers on binary connections that the members or their addresses have changed. */
   notify(): void;
@@ -59,6 +63,8 @@ export interface ApiServer extends Drainable {
   readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
 }
 
+const PORT_CLOSED =
+  'this node is mounted with authorize and has no secret, so its own port is closed: use the mounted path, or give the node a secret';
 const TIMEOUTS_DEFAULT: HttpTimeouts = { headersMs: 10_000, requestMs: 30_000 };
 
 export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiServerOptions): ApiServer {
@@ -67,6 +73,7 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
   const { faults } = requests;
   const local = new LocalConnections(requests);
   const listeners: { readonly server: Server; readonly firstBytes: FirstBytes }[] = [];
+  let refusal: MendlogError | undefined;
   const newListener = (): Server => {
     const server = createServer(
       {
@@ -77,9 +84,20 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
         // Node.js checks the timeouts only at this interval, which defaults to 30 s.
         connectionsCheckingInterval: Math.ceil(Math.min(timeouts.headersMs, timeouts.requestMs) / 10),
       },
-      requests.answer,
+      (request, response) => {
+        if (refusal === undefined) requests.answer(request, response);
+        else if (!serveProbe(request, response, rest.readiness)) refuse(request, response, refusal);
+      },
     );
-    server.on('upgrade', requests.upgrade);
+    server.on('upgrade', (request, socket, head) => {
+      if (refusal === undefined) requests.upgrade(request, socket, head);
+      else
+        endWith(
+          socket.on('error', () => socket.destroy()),
+          refusal.httpStatus,
+          `${refusal.message}\n`,
+        );
+    });
     server.on('clientError', (error, socket) => {
       const reason = faultOf(error);
       if (reason !== undefined) faults.record(reason, addressOf(socket));
@@ -114,6 +132,10 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
     drain: requests.drain,
     notify: requests.notify,
     announce: requests.announce,
+    closePorts() {
+      refusal = new MendlogError('UNAUTHORIZED', PORT_CLOSED);
+      for (const { firstBytes } of listeners) firstBytes.close();
+    },
     async close() {
       local.close();
       requests.close();

@@ -27,7 +27,8 @@ export interface MendlogNode extends AsyncDisposable {
   readonly service: Service;
   /**
    * Returns a handler that mounts the console, REST, tRPC and WebSockets under `path` on an existing HTTP
-   * server. The node also keeps serving its own address, where `authorize` does not apply. Throws BAD_CONFIG.
+   * server. With `authorize`, a lone node without a secret closes its own port, and a cluster needs a secret. Throws
+   * BAD_CONFIG.
    */
   handler(path: string, options?: HandlerOptions): NodeHandler;
   /**
@@ -52,5 +53,6 @@ export interface MendlogNode extends AsyncDisposable {
 export interface HostedNode
   extends Pick<MendlogNode, 'id' | 'url' | 'service' | 'connect' | 'backup' | 'close'> {
   readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
+  closePorts(): void;
   readiness(): Readiness | Promise<Readiness>;
 }

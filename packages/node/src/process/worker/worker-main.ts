@@ -47,6 +47,7 @@ const methods = {
   connect({ port, caller }: { port: MessagePort; caller: CallerSocket }) {
     running.server.accept(new PortStream(port), caller);
   },
+  closePorts: () => running.server.closePorts(),
   readiness: () => running.readiness(),
   service: ({ name, args }: { name: string; args: unknown[] }): unknown =>
     Reflect.apply(Reflect.get(running.service, name), undefined, args),

@@ -117,6 +117,8 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
     requests,
     readiness: () => calls.call('readiness', undefined),
     connect: () => connect(LOCAL_SOCKET),
+    // The call fails only if the node has stopped.
+    closePorts: () => void calls.call('closePorts', undefined).catch(() => {}),
     backup,
     close,
   };

@@ -1,6 +1,6 @@
 /** Changes catalog entries by running core's Paxos state machine against all reachable nodes. */
 
-import { LIMITS, MendlogError, toMendlogError, VERSION_LOWEST } from '@mendlog/core';
+import { type Backoff, backoffMs, LIMITS, MendlogError, toMendlogError, VERSION_LOWEST } from '@mendlog/core';
 import {
   type CatalogAcceptance,
   CatalogChange,
@@ -28,6 +28,13 @@ export interface CatalogProposerOptions
 /** Returns the new content of an entry, or undefined to leave it unchanged. */
 export type Decide = (before: CatalogEntry | undefined) => Promise<EntryContent | undefined>;
 
+interface ChangeOptions {
+  /** When to stop retrying, on the runtime's clock. Defaults to DECIDED_WITHIN_MS from now. */
+  readonly untilMs?: number;
+  /** Whether applying the change twice does no harm. It is then retried even if a rival has left its outcome unknown. */
+  readonly isRepeatable?: boolean;
+}
+
 interface ChangeInFlight {
   readonly partition: string;
   readonly change: CatalogChange;
@@ -42,6 +49,8 @@ interface ChangeInFlight {
  * records, which a late drop would delete.
  */
 const DECIDED_WITHIN_MS = 3000;
+/** The random pause lets one of several rivals finish first. */
+const RETRY_PAUSE: Backoff = { firstMs: 20, maxMs: 500 };
 
 export class CatalogProposer {
   readonly #options: CatalogProposerOptions;
@@ -52,16 +61,40 @@ export class CatalogProposer {
   }
 
   /**
-   * Commits the content that `decide` returns as the partition's catalog entry. Rejects with UNAVAILABLE, OVERLOADED,
-   * PARTITION_EXISTS or the error of `decide` if nothing was changed, and with WRITE_TIMEOUT if the outcome is unknown.
+   * Commits the content that `decide` returns as the partition's catalog entry, and retries while other changes get in
+   * its way. Rejects with UNAVAILABLE, OVERLOADED, PARTITION_EXISTS or the error of `decide` if nothing was changed, and
+   * with WRITE_TIMEOUT if the outcome is unknown.
    */
-  async change(partition: string, decide: Decide, isSettling = false): Promise<void> {
+  async change(partition: string, decide: Decide, options: ChangeOptions = {}): Promise<void> {
+    const { runtime } = this.#options;
+    const { untilMs = runtime.now() + DECIDED_WITHIN_MS, isRepeatable = false } = options;
+    let unknown: MendlogError | undefined;
+    for (let failures = 1; ; failures++) {
+      try {
+        return await this.#attempt(partition, decide, { untilMs, isSettling: false });
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        if (error.code === 'WRITE_TIMEOUT') unknown = error;
+        const mayRetry = error.details.isContested === true && (isRepeatable || unknown === undefined);
+        const pauseMs = backoffMs(RETRY_PAUSE, failures, runtime.random());
+        if (!mayRetry || runtime.now() + pauseMs >= untilMs) throw unknown ?? thrown;
+        await runtime.pause(pauseMs);
+      }
+    }
+  }
+
+  async #attempt(
+    partition: string,
+    decide: Decide,
+    { untilMs, isSettling }: { readonly untilMs: number; readonly isSettling: boolean },
+  ): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
     const { epoch, move } = peers.view.current;
     if (move?.phase === 'joint' || (move?.phase === 'settling' && !isSettling))
       throw new MendlogError(
         'OVERLOADED',
         `${partition} was not changed while the members switch over; try again in a moment`,
+        { details: { isContested: true } },
       );
     catalog.expectCapacity(partition);
     const change = new CatalogChange({
@@ -72,7 +105,6 @@ export class CatalogProposer {
       raise: (counter) => catalog.raise(counter),
       listsFor: (entry) => this.#listsFor(entry),
     });
-    const untilMs = this.#options.runtime.now() + DECIDED_WITHIN_MS;
     this.#inFlight.add(change);
     const observer = this.#options.observer?.catalogChange(partition);
     let step: ChangeStep | undefined = change.start();
@@ -84,13 +116,14 @@ export class CatalogProposer {
         step = await this.#perform({ partition, change, decide, epoch, observer }, step);
       }
     } catch (thrown) {
-      throw change.isInDoubt ? this.#failureOf(partition, 'unknown', thrown) : thrown;
+      throw change.isInDoubt ? this.#failureOf(partition, 'unknown', { cause: thrown }) : thrown;
     } finally {
       this.#inFlight.delete(change);
       if (step?.need === 'nothing') observer?.step(step, undefined);
       else observer?.abandoned(change.isInDoubt);
     }
-    if (step !== undefined && step.outcome !== 'changed') throw this.#failureOf(partition, step.outcome);
+    if (step !== undefined && step.outcome !== 'changed')
+      throw this.#failureOf(partition, step.outcome, { isContested: change.isInDoubt });
   }
 
   storeReplaced(nodeId: string): void {
@@ -99,14 +132,14 @@ export class CatalogProposer {
 
   /** Resolves an undecided entry: commits what a majority may have accepted, and nothing else. */
   async settle(partition: string, isDisputed: boolean): Promise<void> {
-    const { catalog } = this.#options;
-    await this.change(
+    const { catalog, runtime } = this.#options;
+    await this.#attempt(
       partition,
       async (before) => {
         if (!isDisputed && !catalog.undecided.includes(partition)) return undefined;
         return settledEntry(before);
       },
-      true,
+      { untilMs: runtime.now() + DECIDED_WITHIN_MS, isSettling: true },
     );
   }
 
@@ -216,7 +249,11 @@ export class CatalogProposer {
     }
   }
 
-  #failureOf(partition: string, outcome: Exclude<ChangeOutcome, 'changed'>, cause?: unknown): MendlogError {
+  #failureOf(
+    partition: string,
+    outcome: Exclude<ChangeOutcome, 'changed'>,
+    { cause, isContested = false }: { cause?: unknown; isContested?: boolean } = {},
+  ): MendlogError {
     const { peers } = this.#options;
     const missing = peers.voters.filter((nodeId) => !peers.isAlive(nodeId));
     switch (outcome) {
@@ -227,7 +264,7 @@ export class CatalogProposer {
       }
       case 'contested': {
         const why = `${partition} was not changed because of a concurrent change; try again later`;
-        return new MendlogError('OVERLOADED', why);
+        return new MendlogError('OVERLOADED', why, { details: { isContested: true } });
       }
       case 'in-use': {
         const why = `${partition} already has records placed under a different replication factor: it was not changed`;
@@ -235,7 +272,10 @@ export class CatalogProposer {
       }
       case 'unknown': {
         const why = `outcome unknown: some nodes have accepted the change of ${partition}. It takes effect within seconds or not at all`;
-        return new MendlogError('WRITE_TIMEOUT', why, { details: { missing }, cause });
+        return new MendlogError('WRITE_TIMEOUT', why, {
+          details: { missing, ...(isContested && { isContested }) },
+          cause,
+        });
       }
     }
   }

@@ -33,7 +33,7 @@ import { canSpareOne } from '../../protocol/call-routing.ts';
 import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.ts';
 import type { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import type { Catalog } from './catalog.ts';
-import type { CatalogProposer } from './catalog-proposer.ts';
+import type { CatalogProposer, Decide } from './catalog-proposer.ts';
 import { partitionTotals } from './partition-totals.ts';
 
 export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
@@ -117,11 +117,12 @@ export class PartitionChanges {
   ): Promise<PartitionDetails> {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
-      await this.#options.entries.change(partition, async (before) => {
+      const decide: Decide = async (before) => {
         const content = contentOf(before);
         this.#checkOptions(partition, content.options);
         return content;
-      });
+      };
+      await this.#options.entries.change(partition, decide, { isRepeatable: true });
       return this.#details(partition);
     });
   }

@@ -1,9 +1,14 @@
 /** Reads and changes the retention rules in the catalog. */
-import { changedRules, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
+import { changedRules, hasLimits, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
+import type { Decide } from '../../cluster/catalog/catalog-proposer.ts';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
-type RuleRegistryOptions = Uses<'catalog' | 'entries'>;
+type RuleRegistryOptions = Uses<'runtime' | 'catalog' | 'entries'>;
+
+/** How long a change is retried at most, if its caller waits that long. */
+const CHANGE_MS_MAX = 30_000;
 
 export class RuleRegistry {
   readonly #options: RuleRegistryOptions;
@@ -35,12 +40,20 @@ export class RuleRegistry {
    * Adds or replaces a rule, or removes it if `change` has no limits. Rejects like changedRules() and
    * CatalogProposer.change().
    */
-  async change(change: RetentionRule): Promise<void> {
+  async change(change: RetentionRule, caller: RequestCaller = LOCAL_CALLER): Promise<void> {
+    const untilMs = Math.min(caller.deadlineMs, this.#options.runtime.now() + CHANGE_MS_MAX);
+    let isRetry = false;
+    const decide: Decide = async (before) => {
+      const current = before?.options.rules ?? [];
+      // The earlier attempt may have removed the rule.
+      const isRemoved =
+        isRetry && !hasLimits(change) && !current.some(({ pattern }) => pattern === change.pattern);
+      const rules = isRemoved ? current : changedRules(current, change);
+      isRetry = true;
+      return { exists: false, options: rules.length === 0 ? {} : { rules }, floor: 0 };
+    };
     await this.#mutex.run(RULES_ENTRY, () =>
-      this.#options.entries.change(RULES_ENTRY, async (before) => {
-        const rules = changedRules(before?.options.rules ?? [], change);
-        return { exists: false, options: rules.length === 0 ? {} : { rules }, floor: 0 };
-      }),
+      this.#options.entries.change(RULES_ENTRY, decide, { untilMs, isRepeatable: true }),
     );
   }
 }

@@ -37,7 +37,7 @@ export function startRetention(
   const compare = (partition: string, nodeId: string) =>
     host.repair.antiEntropy.compareNow(partition, nodeId);
   const usage = new ReplicaUsage({ runtime, store, kernel, recovery });
-  const rules = new RuleRegistry({ catalog, entries });
+  const rules = new RuleRegistry({ runtime, catalog, entries });
   const usageSurvey = new UsageSurvey({ peers, placement, usage });
   const planning = { rules, usageSurvey, consumerLimit, peers, placement, catalog, clocks, usage };
   const worker = new RetentionWorker({

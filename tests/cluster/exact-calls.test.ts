@@ -31,6 +31,7 @@ const handle = () => {};
 const ARGUMENTS: Record<string, unknown[]> = {
   partition: ['p'],
   consume: ['p', 'c', handle],
+  consumeEach: ['p', 'c', handle],
   query: ['p', '*'],
   search: ['p', '*'],
   erase: ['p', 'a'],
@@ -59,6 +60,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
   'log.get': ['k'],
   'log.read': [1],
   'log.consume': ['c', handle],
+  'log.consumeEach': ['c', handle],
   'log.trim': [1],
   'log.erase': [['1-0000000000000']],
 };

@@ -113,7 +113,7 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     expect(await log.details()).toBeUndefined();
   },
 
-  async consume({ client, log }) {
+  async 'consume consumeEach log.consumeEach'({ client, log }) {
     const [stop, names, seen] = [
       new AbortController(),
       [...'abc'].map((letter) => log.name + letter),
@@ -123,6 +123,15 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     const options = { concurrency: 2, signal: stop.signal, onCaughtUp: () => stop.abort() };
     await client.consume(`${log.name}*`, 'worker', (_, { partition }) => seen.add(partition), options);
     expect(seen).toEqual(new Set(names));
+    const [first, second, values] = [new AbortController(), new AbortController(), [] as unknown[]];
+    await log.appendAll([1, 2]);
+    await log.consumeEach('each', ({ value }) => values.push(value) && first.abort(), {
+      signal: first.signal,
+    });
+    await client.consumeEach(log.name, 'each', ({ value }) => values.push(value) && second.abort(), {
+      signal: second.signal,
+    });
+    expect(values).toEqual([1, 2]);
   },
 
   async partitions({ client, log }) {

@@ -26,13 +26,12 @@ export function openTrail(client: Client, logger: Logger) {
 
     lastOf: async (actor: string) => (await lastEvents.get(actor))?.value,
 
-    /** Every replica calls this, and one at a time is active. A batch may be repeated, which these puts tolerate. */
+    /** Every replica calls this, and one at a time is active. A crash repeats events, which the put tolerates. */
     consume: (signal: AbortSignal) =>
-      events.consume(
+      events.consumeEach(
         'last-event',
-        async (records) => {
-          const last = new Map(records.flatMap(({ value }) => (value ? [[value.actor, value]] : [])));
-          for (const [actor, event] of last) await lastEvents.put(actor, event);
+        async (event) => {
+          if (!event.deleted) await lastEvents.put(event.value.actor, event.value);
         },
         {
           signal,

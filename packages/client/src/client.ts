@@ -37,10 +37,17 @@ import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.
 import { ConditionalWrites } from './conditions/conditional-writes.ts';
 import type { CircuitEvent } from './connections/circuit-breaker.ts';
 import { type LocalNode, NodePool } from './connections/node-pool.ts';
-import type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.ts';
 import { ConsumerAdmin } from './consumers/consumer-admin.ts';
 import { ConsumerGroup } from './consumers/consumer-group.ts';
-import { type ConsumePatternOptions, groupSettings } from './consumers/group-options.ts';
+import { type ConsumePatternOptions, GROUP_OPTION_NAMES, groupSettings } from './consumers/group-options.ts';
+import {
+  type ConsumeContext,
+  type ConsumeHandler,
+  type Handling,
+  handlingBatches,
+  handlingRecords,
+  type RecordHandler,
+} from './consumers/handlers.ts';
 import { runningConsumersOf } from './consumers/running-consumers.ts';
 import { copyOptions } from './copy-options.ts';
 import { type ConsumedRecord, Partition } from './partition.ts';
@@ -105,8 +112,15 @@ export interface Client extends AsyncDisposable {
   partitions(options?: ListPartitionsOptions): AsyncGenerator<PartitionTotals, void, undefined>;
   /**
    * Runs a consumer over partitions, given as names or `prefix*` patterns, including those that are created later.
-   * Processes that use the same name share the partitions. Resolves and rejects like `partition.consume()`.
+   * Processes that use the same name share the partitions. Resolves and rejects like `partition.consumeEach()`.
    */
+  consumeEach<T = unknown>(
+    partitions: string | readonly string[],
+    name: string,
+    handler: RecordHandler<ConsumedRecord<T>>,
+    options?: ConsumePatternOptions<T>,
+  ): Promise<void>;
+  /** Like `consumeEach()`, but calls the handler with batches, as `partition.consume()` does. */
   consume<T = unknown>(
     partitions: string | readonly string[],
     name: string,
@@ -177,7 +191,7 @@ export interface Client extends AsyncDisposable {
   revokeToken(id: string, options?: ChangeOptions): Promise<RevokedToken>;
   /** Lists, previews and changes the retention rules. */
   readonly retention: RetentionAdmin;
-  /** Lists, resets and removes the consumers of `partition.consume()`. */
+  /** Lists, resets and removes consumers. */
   readonly consumers: ConsumerAdmin;
   /** Shows and changes the members of the cluster. */
   readonly cluster: ClusterAdmin;
@@ -285,16 +299,20 @@ export function createClientOn(
   }
 
   const running = runningConsumersOf(pool);
-  const consume: Client['consume'] = async (patterns, name, handler, options = {}) => {
-    if (typeof handler !== 'function')
-      throw new MendlogError('BAD_REQUEST', 'the third argument of consume() must be a function');
+  async function consume<T>(
+    patterns: string | readonly string[],
+    name: string,
+    handling: Handling<ConsumedRecord<T>>,
+    options: ConsumePatternOptions<T> = {},
+  ): Promise<void> {
+    checkNames(handling.isPerRecord ? 'consumeEach' : 'consume', options, GROUP_OPTION_NAMES);
     const settings = groupSettings(patterns, name, options);
     const codec = codecOf(options);
-    const partsOf = (one: string) => Partition.deliveryOf(partition(one, { codec }), handler, settings);
+    const partsOf = (one: string) => Partition.deliveryOf(partition(one, { codec }), handling, settings);
     await running.run(settings.signal, (signal) =>
       new ConsumerGroup(pool, { ...settings, signal }, partsOf).run(),
     );
-  };
+  }
 
   const searches = new Searches(pool, consistency);
   const tokenChanges = new TokenAdmin(pool);
@@ -317,7 +335,10 @@ export function createClientOn(
   const client: Client = {
     partition,
     partitions,
-    consume,
+    consumeEach: async (patterns, name, handler, options) =>
+      await consume(patterns, name, handlingRecords(handler, pool.runtime), options),
+    consume: async (patterns, name, handler, options) =>
+      await consume(patterns, name, handlingBatches(handler), options),
     query: (names, query, options) => searches.query(names, query, options),
     search: (names, query, options) => searches.search(names, query, options),
     erase: (names, filter, options) => eraseMatches({ pool, searches }, names, filter, options),

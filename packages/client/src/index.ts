@@ -56,10 +56,10 @@ export { type Client, type ClientOptions, createClient, type ValueOptions } from
 export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.ts';
 export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.ts';
 export type { LocalNode } from './connections/node-pool.ts';
-export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.ts';
 export type { ConsumeOptions } from './consumers/consume-options.ts';
 export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.ts';
 export type { ConsumePatternOptions } from './consumers/group-options.ts';
+export type { ConsumeContext, ConsumeHandler, RecordContext, RecordHandler } from './consumers/handlers.ts';
 export type { ConsumedRecord, Partition, TailedRecord } from './partition.ts';
 export type { ReadRecord } from './reads/record-decoder.ts';
 export type { Entry } from './reads/record-listings.ts';

@@ -3,6 +3,7 @@
 export { checkEraseFilter, noMatchWarning, substringFilterOf } from './admin/erase.ts';
 export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.ts';
 export type { NodePool } from './connections/node-pool.ts';
+export { putDeadLetter } from './consumers/dead-letter.ts';
 export { checkedPatterns } from './consumers/group-options.ts';
 export { SerialLog } from './reads/serial-log.ts';
 export { appendBatch, appendUnkeyed } from './writes/append-batch.ts';

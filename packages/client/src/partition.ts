@@ -53,9 +53,17 @@ import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.ts
 import type { ConditionalWrites } from './conditions/conditional-writes.ts';
 import { modifyOnce } from './conditions/modify-once.ts';
 import type { NodePool } from './connections/node-pool.ts';
-import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.ts';
+import type { DeliveryParts } from './consumers/batch-delivery.ts';
 import { consume } from './consumers/consume.ts';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.ts';
+import {
+  type ConsumeContext,
+  type ConsumeHandler,
+  type Handling,
+  handlingBatches,
+  handlingRecords,
+  type RecordHandler,
+} from './consumers/handlers.ts';
 import { runningConsumersOf } from './consumers/running-consumers.ts';
 import { copyOptions } from './copy-options.ts';
 import { abortableIterator } from './reads/abortable-iterator.ts';
@@ -74,7 +82,7 @@ import type { WriteBatcher } from './writes/write-batcher.ts';
 import { failAs } from './writes/write-errors.ts';
 import type { WriteHow, WriteResult } from './writes/write-run.ts';
 
-/** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
+/** A record delivered to a consumer. If `deleted` is true, it is the deletion of a key and has no value. */
 export type ConsumedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
   /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */
   readonly uid: string;
@@ -475,24 +483,42 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Calls the handler with batches of records, at least once each, from the position `from` or from where the
-   * consumer of this name stopped. Its cursor is committed when the handler has returned, and a handler that throws is
-   * retried. If several processes use the same consumer name, one is active and the others stand by.
+   * Calls the handler with one record after another, at least once each, from the position `from` or from where the
+   * consumer of this name stopped. A record whose handler throws is retried, and a clean stop neither skips nor repeats
+   * one. If several processes use the same consumer name, one is active and the others stand by.
    *
    * Waits out outages, and resolves after the signal aborts. Rejects with UNAUTHORIZED, FORBIDDEN, MALFORMED,
-   * RECORDS_MISSED or CLOSED, or if it cannot commit the last batch.
+   * RECORDS_MISSED or CLOSED, or if it cannot commit at the end.
+   */
+  async consumeEach(
+    name: string,
+    handler: RecordHandler<ConsumedRecord<T>>,
+    options: ConsumeOptions = {},
+  ): Promise<void> {
+    await this.#consume(name, handlingRecords(handler, this.#options.pool.runtime), options);
+  }
+
+  /**
+   * Like `consumeEach()`, but calls the handler with batches of records. A batch counts as handled when the handler
+   * returns. If the handler uses `markHandled`, or the consumer is stopped meanwhile, only the marked records do.
    */
   async consume(
     name: string,
     handler: ConsumeHandler<ConsumedRecord<T>, ConsumeContext>,
     options: ConsumeOptions = {},
   ): Promise<void> {
+    await this.#consume(name, handlingBatches(handler), options);
+  }
+
+  async #consume(
+    name: string,
+    handling: Handling<ConsumedRecord<T>>,
+    options: ConsumeOptions,
+  ): Promise<void> {
     checkConsumerName(name);
-    if (typeof handler !== 'function')
-      throw new MendlogError('BAD_REQUEST', 'the second argument of consume() must be a function');
-    checkNames('consume', options, CONSUME_OPTION_NAMES);
+    checkNames(handling.isPerRecord ? 'consumeEach' : 'consume', options, CONSUME_OPTION_NAMES);
     const settings = consumeSettings(this.name, name, options);
-    const parts = Partition.deliveryOf(this, handler, settings);
+    const parts = Partition.deliveryOf(this, handling, settings);
     await runningConsumersOf(parts.pool).run(settings.signal, (signal) =>
       consume(parts, { ...settings, signal }),
     );
@@ -501,17 +527,14 @@ export class Partition<T, Input = never> {
   /** @internal */
   static deliveryOf<T, Input>(
     source: Partition<T, Input>,
-    handler: ConsumeHandler<ConsumedRecord<T>, ConsumeContext>,
+    handling: Handling<ConsumedRecord<T>>,
     { onUnreadable }: Pick<ConsumeOptions, 'onUnreadable'>,
   ): DeliveryParts<ConsumedRecord<T>> {
     return {
       pool: source.#options.pool,
-      handler,
+      handling,
       decode: (frame) => source.#arrived(frame, onUnreadable),
-      put: (partition, key, value) =>
-        new Partition(partition, { ...source.#options, codec: bytesCodec }).put(key, value, {
-          consistency: 'QUORUM',
-        }),
+      bytesOf: (partition) => new Partition(partition, { ...source.#options, codec: bytesCodec }),
     };
   }
 

@@ -16,7 +16,7 @@ test.each(['its client is already closing', 'it writes through another client'])
       const [called, closing] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const ended = client
         .partition('events')
-        .consume('hooks', async () => {
+        .consumeEach('hooks', async () => {
           called.resolve();
           await closing.promise;
           for (const step of [1, 2, 3]) await writer.partition('receipts').append(step);

@@ -37,7 +37,8 @@ test('consume: a trim of handled records is no gap, although overwritten keys le
   for (const value of [1, 2]) await log.put('k', value);
   await log.appendAll([3, 4, 5]);
   const stop = new AbortController();
-  await log.consume('billing', () => stop.abort(), { signal: stop.signal, batchRecordsMax: 2 });
+  const options = { signal: stop.signal, batchRecordsMax: 2 };
+  await log.consumeEach('billing', ({ value }) => value === 3 && stop.abort(), options);
   await log.trim(3);
   expect(await caughtUp(log, 'billing')).toEqual([4, 5]);
 });

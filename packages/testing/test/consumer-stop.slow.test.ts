@@ -129,7 +129,7 @@ test.each([
     const pool = poolOf(client);
     const read = pool.read.bind(pool);
     let leaseCalls = 0;
-    const ended = client.partition('events').consume(
+    const ended = client.partition('events').consumeEach(
       'hooks',
       async () => {
         stopping.abort();

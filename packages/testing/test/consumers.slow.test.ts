@@ -33,9 +33,10 @@ function collect(
   const state = { isActive: false };
   const ended = partition.consume(
     name,
-    async (records) => {
+    async (records, { markHandled }) => {
       await handle(records);
       values.push(...records.map(({ value, deleted }) => (deleted ? 'deleted' : value)));
+      markHandled(records);
     },
     {
       signal: stopping.signal,

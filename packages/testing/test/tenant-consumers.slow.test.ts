@@ -30,7 +30,10 @@ test.each(['appends', 'overwritten keys'])(
       const { stop, options } = job();
       await log.consume(
         'c',
-        (records) => seen.push(...records.map(({ value }) => value)) >= count && stop.abort(),
+        (records, { markHandled }) => {
+          if (seen.push(...records.map(({ value }) => value)) >= count) stop.abort();
+          markHandled(records);
+        },
         { ...options, batchRecordsMax: 100 },
       );
     };

@@ -25,7 +25,10 @@ async function batchesOf(log: Partition<unknown>, options: ConsumeOptions = {}, 
   const [stop, batches] = [new AbortController(), [] as number[][]];
   await log.consume(
     'totals',
-    (records) => batches.push(records.map(({ id }) => id)) >= batchesMax && stop.abort(),
+    (records, { markHandled }) => {
+      for (const record of records) markHandled(record);
+      if (batches.push(records.map(({ id }) => id)) >= batchesMax) stop.abort();
+    },
     {
       batchRecordsMax: 2,
       ...options,

@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { type Client, createClient } from '@mendlog/client';
+import { type Client, type ConsumeHandler, createClient } from '@mendlog/client';
 import { encodeFrame, originFromBits } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { readMeta } from '@mendlog/storage';
@@ -214,7 +214,11 @@ test('restore: a consumer of a serial partition continues with whole writes (I38
   const writes = [{ append: 1 }, { append: 2 }, { append: 3 }];
   const nextBatch = async (client: Client) => {
     const [stop, ids] = [new AbortController(), [] as number[]];
-    const handle = (records: { id: number }[]) => ids.push(...records.map(({ id }) => id)) && stop.abort();
+    const handle: ConsumeHandler<{ id: number; version: string }> = (records, { markHandled }) => {
+      ids.push(...records.map(({ id }) => id));
+      markHandled(records);
+      stop.abort();
+    };
     await client
       .partition('ledger@serial')
       .consume('totals', handle, { signal: stop.signal, batchRecordsMax: 1 });

@@ -21,34 +21,14 @@ import {
   readFrame,
   toMendlogError,
 } from '@mendlog/core';
-import { deadLetterKey } from '@mendlog/core/extensions';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.ts';
 import type { ConsumeSettings } from './consume-options.ts';
 import { expectTransient } from './consumer-lease.ts';
+import { type DeadLetter, putDeadLetter } from './dead-letter.ts';
 import { HandlerAttempt } from './handler-attempt.ts';
+import type { ConsumeContext, Handling } from './handlers.ts';
 import { isOverwritten, missingAmong } from './removed-records.ts';
-
-/** The second argument of a consumer's handler. */
-export interface ConsumeContext {
-  /**
-   * Pass it to `fetch` and other requests. It aborts when another process takes over, the batch's records are removed
-   * by `partition.drop()`, or the handler runs out of time. From then on, only marked records count as handled. A
-   * clean stop does not abort it.
-   */
-  readonly signal: AbortSignal;
-  /** The partition of the records. */
-  readonly partition: string;
-  /**
-   * Marks a record as handled, so that a retry leaves it out. Marks are committed within a second, up to the first
-   * record without one. If the consumer is stopping and all marks can be committed, it then throws, to end the handler.
-   * Throws BAD_REQUEST for a record of another batch.
-   */
-  readonly markHandled: (record: { readonly version: string }) => void;
-}
-
-/** Handles one batch of records, and may return a promise. */
-export type ConsumeHandler<Item, Context = ConsumeContext> = (records: Item[], context: Context) => unknown;
 
 /** A batch to deliver, with its links to the current term (the period in which this process holds the lease). */
 export interface PendingBatch {
@@ -67,10 +47,10 @@ export interface PendingBatch {
 
 export interface DeliveryParts<Item> {
   readonly pool: NodePool;
-  readonly handler: ConsumeHandler<Item, ConsumeContext>;
+  readonly handling: Handling<Item>;
   /** Decodes a frame, or returns undefined for a record to skip. Throws MALFORMED if the value cannot be decoded. */
   readonly decode: (frame: Uint8Array) => Item | undefined;
-  readonly put: (partition: string, key: string, value: Uint8Array) => Promise<unknown>;
+  readonly bytesOf: DeadLetter['bytesOf'];
 }
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 30_000 };
@@ -109,7 +89,6 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   #failures: Failures | undefined;
   /** Whether the last call of the handler had a single record, and failed. */
   #hasFailedAlone = false;
-  #hasMarked = false;
   #busySinceMs: number | undefined;
 
   constructor(parts: DeliveryParts<Item>, settings: ConsumeSettings) {
@@ -117,7 +96,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     this.#settings = settings;
   }
 
-  /** When the current step (a handler call and the handling of its outcome) began. Undefined between steps. */
+  /** When the current step (a handler call and its follow-up) began or last marked a record. Undefined between steps. */
   get busySinceMs(): number | undefined {
     return this.#busySinceMs;
   }
@@ -240,16 +219,19 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     batch.onProgress(waiting.index + 1);
     // After a dead letter, the remaining records get a fresh set of attempts if the handler marks its progress, since
     // retries then repeat no work. Otherwise each is tried once on its own.
-    const next = failed.length > 0 && this.#hasMarked ? undefined : left[0];
+    const { isPerRecord, usesMarks } = this.#parts.handling;
+    const next = isPerRecord || (failed.length > 0 && usesMarks) ? undefined : left[0];
     const countedAtMs = this.#parts.pool.runtime.now();
     this.#failures = next && { frame: next.frame, countedAtMs, count, retryAtMs: 0 };
   }
 
   /**
-   * Calls the handler, and removes the handled records from `left`. If it throws, reports the error and resolves to it.
+   * Calls the handler, and removes the handled records from `left`. If it throws or leaves records unmarked, reports
+   * the error and resolves to it.
    */
   async #handle(batch: PendingBatch, left: Waiting<Item>[]): Promise<unknown> {
     const { signal, onProgress } = batch;
+    const { handling, pool } = this.#parts;
     const records = left.map(
       ({ record, frame }) => record ?? (this.#parts.decode(Buffer.from(frame)) as Item),
     );
@@ -259,26 +241,39 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     // Records that are handled in parallel finish in any order. `done` counts those before the first unmarked one.
     const marked = new Set<number>();
     let [done, isOver] = [0, false];
-    using attempt = new HandlerAttempt(this.#parts.pool.runtime, batch, this.#settings);
-    const markHandled = (record: Versioned): void => {
+    using attempt = new HandlerAttempt(pool.runtime, batch, this.#settings);
+    const placeOf = (record: Versioned): number => {
       places ??= new Map(versions.map((version, at) => [version, at]));
       const at = places.get(record?.version);
-      if (at === undefined)
-        throw new MendlogError('BAD_REQUEST', 'markHandled takes a record of the current batch');
-      if (marked.has(at) || isOver || attempt.signal.aborted) return;
-      marked.add(at);
-      this.#hasMarked = true;
+      if (at !== undefined) return at;
+      throw new MendlogError(
+        'BAD_REQUEST',
+        'markHandled takes a record of the current batch, or an array of them',
+      );
+    };
+    const markHandled: ConsumeContext['markHandled'] = (given) => {
+      const fresh = [given]
+        .flat()
+        .map(placeOf)
+        .filter((at) => !marked.has(at));
+      if (fresh.length === 0 || isOver || attempt.signal.aborted) return;
+      for (const at of fresh) marked.add(at);
+      this.#busySinceMs = pool.runtime.now();
       attempt.progressed();
-      if (at > done) return;
+      if (!marked.has(done)) return;
       while (marked.has(done)) done++;
-      onProgress((left[done - 1] as Waiting<Item>).index + 1);
+      onProgress(left[done]?.index ?? (left[done - 1] as Waiting<Item>).index + 1);
+      if (handling.isPerRecord) this.#betweenRecords();
       if (done === marked.size && done < versions.length) signal.throwIfAborted();
     };
     try {
       const context = { signal: attempt.signal, partition: this.#settings.partition, markHandled };
-      await attempt.run(() => this.#parts.handler(records, context));
-      // A handler that marks its progress may have returned early because of the stop.
-      if (marked.size > 0 && done === marked.size && done < left.length) signal.throwIfAborted();
+      await attempt.run(() => handling.call(records, context));
+      if (done < left.length) {
+        // The handler may have returned early because of the stop, whether it uses marks or not.
+        signal.throwIfAborted();
+        if (handling.usesMarks) throw unmarkedError(left.length - marked.size, versions[done]);
+      }
       left.length = 0;
       return undefined;
     } catch (thrown) {
@@ -287,9 +282,17 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       return thrown;
     } finally {
       isOver = true;
-      this.#hasFailedAlone = left.length === 1 && done === 0;
+      this.#hasFailedAlone = handling.isPerRecord || (left.length === 1 && done === 0);
       for (const [at, waiting] of left.splice(0).entries()) if (!marked.has(at)) left.push(waiting);
     }
+  }
+
+  /** Offers to release the lease in the middle of a batch, so that slow records do not hold up other partitions. */
+  #betweenRecords(): void {
+    const { busySinceMs } = this;
+    this.#busySinceMs = undefined;
+    this.onIdle();
+    this.#busySinceMs = busySinceMs;
   }
 
   #missingAmong(frames: readonly Uint8Array[], signal: AbortSignal): Promise<Uint8Array[]> {
@@ -302,9 +305,9 @@ export class BatchDelivery<Item extends { readonly version: string }> {
 
   async #setAside(deadLetter: string, frame: Uint8Array, batch: PendingBatch): Promise<void> {
     const { signal, confirm, abandon } = batch;
-    const { pool, put } = this.#parts;
+    const { pool, bytesOf } = this.#parts;
     const { version, key, value } = readFrame(frame);
-    const name = deadLetterKey(this.#settings, { version: formatVersion(version), key });
+    const letter = { ...this.#settings, deadLetter, bytesOf };
     for (let attempt = 1; ; attempt++) {
       await confirm();
       signal.throwIfAborted();
@@ -314,8 +317,8 @@ export class BatchDelivery<Item extends { readonly version: string }> {
           await abandon();
         }
         signal.throwIfAborted();
-        await put(deadLetter, name, value);
-        return;
+        if (await putDeadLetter(letter, { version: formatVersion(version), key, value })) return;
+        await abandon();
       } catch (thrown) {
         signal.throwIfAborted();
         expectTransient(pool, thrown);
@@ -327,6 +330,13 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       await pool.runtime.pause(backoffMs(BACKOFF, attempt, pool.runtime.random()), signal);
     }
   }
+}
+
+function unmarkedError(count: number, first: string | undefined): MendlogError {
+  return new MendlogError(
+    'BAD_REQUEST',
+    `the handler returned without marking ${count} of its records, the first being ${first}: that counts as a failure, so also mark those that you skip`,
+  );
 }
 
 /** Copies frames for decoding, because a decoded value may share its frame's bytes and the handler may mutate it. */

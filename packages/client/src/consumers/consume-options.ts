@@ -6,10 +6,10 @@ import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { POSITION_WORDS, timeOf } from '../call-options.ts';
 
-/** The options of `partition.consume()`. */
+/** The options of `partition.consumeEach()` and `partition.consume()`. */
 export interface ConsumeOptions {
   /**
-   * Stops the consumer. It waits until the handler marks a record or returns, for `handlerTimeoutMs` or else 30 seconds
+   * Stops the consumer. It waits until the handler returns or marks a record, for `handlerTimeoutMs` or else 30 seconds
    * at most, and commits.
    */
   readonly signal?: AbortSignal | undefined;
@@ -19,15 +19,15 @@ export interface ConsumeOptions {
    * pattern, a time applies to every partition, but `end` only to the first run: later partitions are read from their start.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | undefined;
-  /** The maximum number of records per batch, up to 100,000. Defaults to 1,000. */
+  /** The maximum number of records that are read as one batch, up to 100,000. Defaults to 1,000. */
   readonly batchRecordsMax?: number | undefined;
   /** The size at which a batch ends, up to 256 MiB. Defaults to 1 MiB. */
   readonly batchBytesMax?: number | undefined;
   /** How long a batch waits for more records after its first. Defaults to 0. */
   readonly batchWaitMs?: number | undefined;
   /**
-   * The maximum number of attempts at a batch. After the last, `consume` rejects with the handler's error, unless there
-   * is a `deadLetter` partition. Defaults to 30 (about eight minutes) with one, and to Infinity without.
+   * The maximum number of attempts at a record or batch. After the last, the call rejects with the handler's error,
+   * unless there is a `deadLetter` partition. Defaults to 30 (about eight minutes) with one, and to Infinity without.
    */
   readonly attemptsMax?: number | undefined;
   /**
@@ -52,14 +52,14 @@ export interface ConsumeOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
   /**
    * Called when a trim or purge may have removed records that were not handled, and the consumer continues. Without
-   * this callback, `consume()` rejects with RECORDS_MISSED.
+   * this callback, the call rejects with RECORDS_MISSED.
    */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Like `onGap`, for each record of which no replica has an intact copy. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
   /**
    * Called for each record that the codec cannot decode, which is skipped. Without this callback, the record goes to
-   * `deadLetter` if that is set, and otherwise `consume()` rejects with MALFORMED.
+   * `deadLetter` if that is set, and otherwise the call rejects with MALFORMED.
    */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
   /** Called with true when this process becomes the active consumer, and with false when it stops being active. */

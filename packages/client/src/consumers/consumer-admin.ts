@@ -12,7 +12,7 @@ import type { NodePool } from '../connections/node-pool.ts';
 export interface Consumer {
   /** The partition that the consumer reads. */
   readonly partition: string;
-  /** The name that was passed to `consume()`. */
+  /** The name under which it runs. */
   readonly name: string;
   /** Whether a process is running the consumer now. */
   readonly isActive: boolean;
@@ -26,7 +26,7 @@ export interface Consumer {
   readonly tokens?: readonly string[] | undefined;
 }
 
-/** Manages the consumers that `partition.consume()` runs. Available as `client.consumers`. */
+/** Manages consumers. Available as `client.consumers`. */
 export class ConsumerAdmin {
   readonly #pool: NodePool;
 

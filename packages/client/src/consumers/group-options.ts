@@ -1,11 +1,11 @@
 /** The options of `client.consume()`. */
-import { checkNames, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { allowsPartition, isPartitionPattern } from '@mendlog/core/cluster';
 import { checkConsumerName } from '@mendlog/core/extensions';
 import type { Codec, Schema } from '../codec.ts';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, checkRange, consumeSettings } from './consume-options.ts';
 
-/** The options of `client.consume()`. Those of `partition.consume()` apply to each partition. */
+/** The options of `client.consumeEach()` and `client.consume()`. Those for one partition apply to each. */
 export interface ConsumePatternOptions<T = unknown>
   extends Omit<ConsumeOptions, 'onActive' | 'onError' | 'onCaughtUp'> {
   /** How many partitions this process handles at once, up to 256. Defaults to 16. */
@@ -14,7 +14,7 @@ export interface ConsumePatternOptions<T = unknown>
   readonly except?: readonly string[] | undefined;
   /** Decodes the values. They are JSON by default. */
   readonly codec?: Codec<T> | undefined;
-  /** Validates the JSON values. */
+  /** Validates the decoded values. */
   readonly schema?: Schema<T> | undefined;
   /**
    * Called with true when this process starts consuming a partition, and with false when it releases that partition.
@@ -27,7 +27,7 @@ export interface ConsumePatternOptions<T = unknown>
   readonly onError?: ((error: unknown, partition?: string) => void) | undefined;
   /**
    * Called once, when the processes together have handled what the partitions held at the start of this call. If the
-   * cluster has refused the consumer on a partition that the token may read, `consume()` rejects at that point instead.
+   * cluster has refused the consumer on a partition that the token may read, the call rejects at that point instead.
    */
   readonly onCaughtUp?: (() => void) | undefined;
 }
@@ -41,7 +41,13 @@ export interface GroupSettings extends Omit<ConsumePatternOptions, 'codec' | 'sc
   readonly onError: (error: unknown, partition?: string) => void;
 }
 
-const OPTION_NAMES = new Set([...CONSUME_OPTION_NAMES, 'concurrency', 'except', 'codec', 'schema']);
+export const GROUP_OPTION_NAMES: ReadonlySet<string> = new Set([
+  ...CONSUME_OPTION_NAMES,
+  'concurrency',
+  'except',
+  'codec',
+  'schema',
+]);
 
 /** Applies the defaults. Throws BAD_REQUEST. */
 export function groupSettings<T>(
@@ -49,7 +55,6 @@ export function groupSettings<T>(
   consumer: string,
   options: ConsumePatternOptions<T>,
 ): GroupSettings {
-  checkNames('consume', options, OPTION_NAMES);
   checkConsumerName(consumer);
   const patterns = checkedPatterns(partitions);
   const {

@@ -116,7 +116,7 @@ export class PartitionTurns<Item extends { readonly version: string }> {
     onError(
       new MendlogError(
         'REQUEST_TIMEOUT',
-        `a batch of ${this.name} has been running for a minute, and holds up that partition`,
+        `the handler has made no progress in ${this.name} for a minute, and holds up that partition`,
       ),
     );
   }

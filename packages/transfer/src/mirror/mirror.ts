@@ -1,9 +1,9 @@
 /** Mirrors partitions to Kafka or S3. Each partition has a consumer of the mirror's name, which writes to the sink. */
 
 import { bytesCodec, type Client, type LostRecord, type TailGap } from '@mendlog/client';
-import { checkedPatterns, poolOf } from '@mendlog/client/internal';
+import { checkedPatterns, poolOf, putDeadLetter } from '@mendlog/client/internal';
 import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
-import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/extensions';
+import { checkConsumerName, checkDeadLetter } from '@mendlog/core/extensions';
 import { sha256Of } from '../backup/chunks.ts';
 import { endpointOf, S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.ts';
 import { ArchiveSink } from './archive-sink.ts';
@@ -120,8 +120,7 @@ class Mirror {
       async (records, context) => {
         for (let done = 0; done < records.length;) {
           const count = await this.#write(context.partition, records.slice(done), context.signal);
-          // Backwards, so that a stop takes effect only when all that were written are marked.
-          for (const record of records.slice(done, done + count).reverse()) context.markHandled(record);
+          context.markHandled(records.slice(done, done + count));
           done += count;
         }
       },
@@ -160,13 +159,13 @@ class Mirror {
       if (deadLetter === undefined)
         throw followedBy('Its partition waits until the target accepts it, or --dead-letter sets it aside.');
       const record = records[0] as SinkRecord;
-      const source = this.#client.partition(partition, { codec: bytesCodec });
+      const bytesOf = (name: string) => this.#client.partition(name, { codec: bytesCodec });
+      const isSetAside =
+        (record.value === undefined ||
+          (await bytesOf(partition).read(record.version, { consistency: 'QUORUM' }))) &&
+        (await putDeadLetter({ partition, consumer: this.#name, deadLetter, bytesOf }, record));
       // The consumer's retry reads the batch again if the record is gone.
-      if (record.value !== undefined && !(await source.read(record.version, { consistency: 'QUORUM' })))
-        throw followedBy('It was not set aside, because it has been removed since.');
-      const key = deadLetterKey({ partition, consumer: this.#name }, record);
-      const aside = this.#client.partition(deadLetter, { codec: bytesCodec });
-      await aside.put(key, record.value ?? new Uint8Array(0), { consistency: 'QUORUM' });
+      if (!isSetAside) throw followedBy('It was not set aside, because it has been removed since.');
       this.#report(followedBy(`It was set aside in ${deadLetter}.`));
       return 1;
     }

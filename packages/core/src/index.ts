@@ -191,7 +191,6 @@ export {
   withoutErasers,
 } from './record/eraser.ts';
 export { EraserSet } from './record/eraser-set.ts';
-export { expectSameRecord, ImportConflicts } from './record/import-conflict.ts';
 export { isInKeyRange, type KeyRange, keyRangeOf } from './record/key-pages.ts';
 export {
   endsRun,

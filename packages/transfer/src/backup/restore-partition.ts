@@ -18,10 +18,10 @@ import type { PartitionOptions } from '@mendlog/core/cluster';
 import { type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Described } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.ts';
-import { ClusterTarget } from '../cluster/cluster-target.ts';
 import { batchesOf } from '../cluster/load-frames.ts';
 import { PartitionSource } from '../cluster/partition-source.ts';
-import { SourceErasures } from '../offline/source-erasures.ts';
+import { ClusterTarget } from '../import/cluster-target.ts';
+import { SourceErasures } from '../import/source-erasures.ts';
 import { openStore } from '../stores/open-store.ts';
 import { readChunk } from './chunks.ts';
 import {

@@ -12,15 +12,15 @@ import {
   YieldedKeys,
 } from '@mendlog/core';
 import type { Chunks } from '@mendlog/node/decoded-input';
-import { endLine, headerLine, recordLine } from '../offline/export-format.ts';
+import { ClusterTarget } from '../import/cluster-target.ts';
 import {
   IMPORT_OPTIONS,
   type ImportOptions,
   type ImportResult,
   importLines,
-} from '../offline/import-lines.ts';
+} from '../import/import-lines.ts';
+import { endLine, headerLine, recordLine } from '../offline/export-format.ts';
 import { ClusterCalls } from './cluster-calls.ts';
-import { ClusterTarget } from './cluster-target.ts';
 import { PartitionSource } from './partition-source.ts';
 
 interface Cancellable {

@@ -12,14 +12,15 @@ import {
   readFrame,
 } from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
-import { ClusterTarget } from '../cluster/cluster-target.ts';
+import { ClusterTarget } from '../import/cluster-target.ts';
 import {
   expectComplete,
   IMPORT_OPTIONS,
   type ImportOptions,
   type ImportResult,
-} from '../offline/import-lines.ts';
-import { SourceErasures } from '../offline/source-erasures.ts';
+} from '../import/import-lines.ts';
+import { ImportRules } from '../import/import-rules.ts';
+import { SourceErasures } from '../import/source-erasures.ts';
 import { DirectoryStore } from '../stores/directory-store.ts';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.ts';
 import { openStore } from '../stores/open-store.ts';
@@ -71,6 +72,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
       `name the folder of one partition or day, which ends in partition=${options.partition ?? source} or date=YYYY-MM-DD: ${from} has files of ${[source, ...others].slice(0, 3).join(', ')}`,
     );
   const target = new ClusterTarget(client, into ?? source, options);
+  const rules = new ImportRules(target, options);
   const erasures = new SourceErasures(target, {
     source,
     isSourceUnknown: origins.includes(undefined),
@@ -87,11 +89,11 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     // Only an archive with keys is read twice.
     if (keys === undefined && frames.some((frame) => readFrame(frame).key !== undefined))
       keys = await ArchivedKeys.of(allRecords());
-    await target.store(await erasures.filter(frames), keys);
+    await rules.store(await erasures.filter(frames), keys);
     records += frames.length;
     onProgress?.(records);
   }
-  return expectComplete({ partition: into ?? source, records, ...target.outcome(), ...erasures.outcome() });
+  return expectComplete({ partition: into ?? source, records, ...rules.outcome(), ...erasures.outcome() });
 }
 
 async function framesIn(

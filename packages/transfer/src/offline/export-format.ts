@@ -25,7 +25,7 @@ import {
 import { LOG_FORMAT_LENGTHS_MAX, type PartitionOptions } from '@mendlog/core/cluster';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { z } from 'zod';
-import { readingOptionsOf } from './reading-options.ts';
+import { readingOptionsOf } from '../import/reading-options.ts';
 
 const FORMAT = 2;
 const Count = z.int().min(0);

@@ -1,20 +1,17 @@
 /** Reads an exported partition, and hands its records to a target in batches. */
 import { checkPartitionName, type ErasedRecord, LIMITS, MendlogError } from '@mendlog/core';
 import { type Chunks, decodedInput } from '@mendlog/node/decoded-input';
-import { readHeader, readLine } from './export-format.ts';
-import { malformed, type NumberedLine, numberedLines } from './line-splitter.ts';
-import { type ReadingOptions, readingOptionsOf } from './reading-options.ts';
-import { SourceErasures, type SourceReader } from './source-erasures.ts';
+import { readHeader, readLine } from '../offline/export-format.ts';
+import { malformed, type NumberedLine, numberedLines } from '../offline/line-splitter.ts';
+import { ImportRules, type ImportTarget, type RuleOptions } from './import-rules.ts';
+import { readingOptionsOf } from './reading-options.ts';
+import { SourceErasures } from './source-erasures.ts';
 
-export interface ImportOptions {
+export interface ImportOptions extends RuleOptions {
   /** The partition that the export must contain. */
   readonly partition?: string | undefined;
   /** The partition to store the records in. Defaults to the one that was exported. */
   readonly into?: string | undefined;
-  /** Overwrites keys with their exported values. By default, values unknown to the export are kept. */
-  readonly overwrite?: boolean | undefined;
-  /** Imports records although the target's retention may delete them at once. By default, that is an error. */
-  readonly allowExpired?: boolean | undefined;
   /** Leaves the target's `timeZone` and `logFormat` as they are. By default, it must end up with those of the source. */
   readonly keepOptions?: boolean | undefined;
   /**
@@ -54,21 +51,13 @@ export interface ImportResult {
   readonly warnings?: readonly string[];
 }
 
-export interface ImportTarget extends SourceReader {
-  /** Gives the partition the source's options. Rejects like `lacksOptions()`. */
-  adoptOptions(source: ReadingOptions): Promise<void>;
-  /** Resolves once the records that need storing are flushed. */
-  store(frames: readonly Uint8Array[]): Promise<void>;
-  outcome(): Omit<ImportResult, 'partition' | 'records'>;
-}
-
 /** The name under which a salvage exports a block of an unknown partition. */
 const SALVAGED_BLOCK = /^unassigned-.+-\d+$/;
 
 /** Collects records until they fill a batch. */
 class ImportBatch {
   readonly partition: string;
-  readonly target: ImportTarget;
+  readonly rules: ImportRules;
   readonly erasures: SourceErasures;
   #frames: Uint8Array[] = [];
   #bytes = 0;
@@ -77,9 +66,9 @@ class ImportBatch {
   /** Records in flushed batches. */
   applied = 0;
 
-  constructor(partition: string, target: ImportTarget, erasures: SourceErasures) {
+  constructor(partition: string, rules: ImportRules, erasures: SourceErasures) {
     this.partition = partition;
-    this.target = target;
+    this.rules = rules;
     this.erasures = erasures;
   }
 
@@ -92,7 +81,7 @@ class ImportBatch {
   }
 
   async apply(): Promise<void> {
-    await this.target.store(await this.erasures.filter(this.#frames));
+    await this.rules.store(await this.erasures.filter(this.#frames));
     this.applied = this.records;
     this.#frames = [];
     this.#bytes = 0;
@@ -106,7 +95,7 @@ class ImportBatch {
 export async function importLines(
   chunks: Chunks,
   open: (partition: string, head: number) => ImportTarget,
-  { partition: expected, into, keepOptions, receipts, onProgress }: ImportOptions,
+  { partition: expected, into, keepOptions, receipts, onProgress, ...how }: ImportOptions,
 ): Promise<ImportResult> {
   if (into !== undefined) checkPartitionName(into);
   let batch: ImportBatch | undefined;
@@ -129,7 +118,7 @@ export async function importLines(
           target: partition,
           receipts,
         });
-        batch = new ImportBatch(partition, target, erasures);
+        batch = new ImportBatch(partition, new ImportRules(target, how), erasures);
         const reading = keepOptions ? undefined : readingOptionsOf(options);
         if (reading !== undefined) await target.adoptOptions(reading);
         continue;
@@ -161,7 +150,7 @@ export async function importLines(
   return expectComplete({
     partition: batch.partition,
     records: batch.records,
-    ...batch.target.outcome(),
+    ...batch.rules.outcome(),
     ...batch.erasures.outcome(),
   });
 }

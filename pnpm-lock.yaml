@@ -788,9 +788,18 @@ importers:
         specifier: ^4.7.3
         version: 4.7.3
     devDependencies:
+      '@mendlog/client':
+        specifier: workspace:*
+        version: link:../client
       '@mendlog/engine':
         specifier: workspace:*
         version: link:../engine
+      '@mendlog/node':
+        specifier: workspace:*
+        version: link:../node
+      '@mendlog/transfer':
+        specifier: workspace:*
+        version: link:../transfer
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
@@ -856,6 +865,9 @@ importers:
       '@platformatic/kafka':
         specifier: 2.20.0
         version: 2.20.0(supports-color@7.2.0)
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))

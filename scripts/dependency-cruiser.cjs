@@ -74,31 +74,17 @@ const LAYERS = {
   ],
   'node/src/api': ['access', 'overload', 'metrics', 'calls', 'http'],
   'storage/src': [
-    'bytes',
     'formats',
-    'system',
+    'disk',
     'data-dir',
-    'lmdb',
     'engine',
-    'compression',
+    'lmdb',
     'backup',
     'store',
     'salvage',
     'old-formats',
   ],
-  'storage/src/engine': [
-    'settings',
-    'ports',
-    'tables',
-    'encoding',
-    'journal',
-    'blocks',
-    'index',
-    'writes',
-    'reads',
-    'maintenance',
-    'system',
-  ],
+  'storage/src/engine': ['ports', 'tables', 'blocks', 'journal', 'indexes', 'writes', 'reads', 'maintenance'],
 };
 
 /** The production side of a port, which the simulator does not run. */
@@ -213,11 +199,12 @@ module.exports = {
     },
     {
       name: 'engine-uses-only-ports',
-      comment: 'The simulator runs this code, so only engine/system reaches files, LMDB and the clock.',
+      comment:
+        'The simulator runs this code, so it reaches files, LMDB and the clock only through its ports.',
       severity: 'error',
-      from: { path: '^packages/storage/src/engine/(?!system/)' },
+      from: { path: '^packages/storage/src/engine/' },
       to: {
-        path: '^(fs|worker_threads|timers)(/|$)|node_modules/lmdb/|/engine/system/|/(system-runtime|environment)\\.',
+        path: '^(fs|worker_threads|timers)(/|$)|node_modules/lmdb/|/system-runtime\\.',
       },
     },
     {

@@ -38,7 +38,7 @@ const PROGRAMS = {
   'cli/main': 'cli/src/main',
   'node/chunks/worker-main': 'node/src/process/worker/worker-main',
   'node/chunks/scan-thread-main': 'node/src/extensions/search/scan-thread-main',
-  'storage/thread-main': 'storage/src/compression/thread-main',
+  'storage/compression-thread-main': 'storage/src/store/compression-thread-main',
 };
 const ASSETS = {
   page: 'node/page',

@@ -33,7 +33,7 @@ export const GATE = slow(
   // Acknowledged records survive crashes, upgrades and restores.
   'packages/storage/test/store-model',
   'packages/storage/test/store-crash',
-  'packages/node/test/storage/migration',
+  'packages/storage/test/old-formats/migration',
   'tests/cluster/earlier-release',
   'packages/transfer/test/cluster-backup',
 );

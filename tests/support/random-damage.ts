@@ -18,7 +18,7 @@ import {
   scanJournal,
 } from '../../packages/storage/src/engine/journal/journal-format.ts';
 import { JOURNAL_FILES } from '../../packages/storage/src/engine/journal/recover-journal.ts';
-import { JOURNAL_PAGE_BYTES } from '../../packages/storage/src/engine/settings/checkpoint-and-block-sizes.ts';
+import { JOURNAL_PAGE_BYTES } from '../../packages/storage/src/engine/ports/checkpoint-and-block-sizes.ts';
 import { TABLE_NAMES } from '../../packages/storage/src/engine/tables/schema.ts';
 import { makeLmdbFileSafe } from '../../packages/storage/src/lmdb/validate-file.ts';
 

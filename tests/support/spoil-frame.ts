@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { BLOCK_ROWS } from '../../packages/storage/src/engine/blocks/block-rows.ts';
 import { isSegmentName, segmentName } from '../../packages/storage/src/engine/blocks/segment-files.ts';
-import { LmdbDatabase } from '../../packages/storage/src/engine/system/lmdb-database.ts';
 import { DamagedFile } from '../../packages/storage/src/lmdb/damaged-file.ts';
+import { LmdbDatabase } from '../../packages/storage/src/lmdb/lmdb-database.ts';
 import { walkRemains } from '../../packages/storage/src/lmdb/validate-pages.ts';
 
 /** Changes a byte of a frame in the blocks of a closed store. */

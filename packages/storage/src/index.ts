@@ -5,6 +5,8 @@ export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.ts';
 export { readMeta, type StoreMeta } from './data-dir/meta-file.ts';
 export { damagedPlaces, isWholeStore } from './data-dir/set-aside.ts';
 export { secretOfFolder } from './data-dir/stored-secret.ts';
+export { fileThreads } from './disk/file-threads.ts';
+export { threadPool } from './disk/thread-pool.ts';
 export {
   isUnused,
   type MigrationOptions,
@@ -18,5 +20,3 @@ export { type SalvageReport, salvageStore } from './salvage/salvage-store.ts';
 export type { IntegrityReport } from './store/integrity-report.ts';
 export { LmdbStore } from './store/lmdb-store.ts';
 export type { LmdbStoreOptions } from './store/store-options.ts';
-export { fileThreads } from './system/file-threads.ts';
-export { threadPool } from './system/thread-pool.ts';

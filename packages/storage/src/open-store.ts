@@ -11,7 +11,7 @@ import { setAside } from './data-dir/set-aside.ts';
 import { metaOf } from './data-dir/stored-secret.ts';
 import type { MigrationOptions } from './old-formats/migrate-store.ts';
 import { LmdbStore, type ReplaceStore } from './store/lmdb-store.ts';
-import { setDamagedStoreAside } from './store/record-damage.ts';
+import { setDamagedStoreAside } from './store/record-missing-writes.ts';
 
 export type { MigrationOptions };
 

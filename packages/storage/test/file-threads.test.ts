@@ -4,9 +4,8 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { SystemFiles } from '../src/engine/system/system-files.ts';
-import { WRITE_BYTES_MAX } from '../src/system/file-thread.ts';
-import { FileThreads, THREADS_MAX } from '../src/system/file-threads.ts';
+import { FileThreads, THREADS_MAX, WRITE_BYTES_MAX } from '../src/disk/file-threads.ts';
+import { SystemFiles } from '../src/store/system-files.ts';
 
 const PATIENT = { timeout: 30_000 };
 

@@ -17,7 +17,7 @@ import {
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
-import { fileThreads } from '../system/file-threads.ts';
+import { fileThreads } from '../disk/file-threads.ts';
 import { PRIVATE_FILE } from './private-files.ts';
 
 type OpenFile = (path: string, flags: string) => Promise<Pick<FileHandle, 'sync' | 'close'>>;

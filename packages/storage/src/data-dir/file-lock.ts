@@ -11,7 +11,7 @@
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { MendlogError } from '@mendlog/core';
-import { koffi } from '../system/koffi.ts';
+import { koffi } from '../disk/koffi.ts';
 
 const LOCK_EX = 2;
 const LOCK_NB = 4;

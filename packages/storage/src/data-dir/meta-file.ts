@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { ClusterIdentityShape } from '../formats/cluster-identity-schema.ts';
-import { secretCheckText } from '../formats/secret-check.ts';
+import { secretCheckText } from '../formats/hash-secret.ts';
 import { checkedJson, parseCheckedJson } from './checked-json.ts';
 import { writeDurably, writeInBackground } from './durable-file.ts';
 

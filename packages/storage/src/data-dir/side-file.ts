@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { codeOf, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { z } from 'zod';
-import { threadPool } from '../system/thread-pool.ts';
+import { threadPool } from '../disk/thread-pool.ts';
 import { checkedJson, parseCheckedJson } from './checked-json.ts';
 import { PRIVATE_FILE } from './private-files.ts';
 

@@ -33,23 +33,33 @@ import {
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
 import { versionOf } from './blocks/block.ts';
+import { checkFrames, type Frames } from './blocks/frames.ts';
 import { segmentName } from './blocks/segment-files.ts';
-import { checkFrames, type Frames } from './encoding/frames.ts';
-import { higherKey } from './index/append-index.ts';
-import type { Partition } from './index/partition.ts';
-import { corruptPositions } from './index/records.ts';
-import type { StoreState } from './index/store-state.ts';
-import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journal/commands.ts';
-import { checkNames, NO_CHANGE } from './journal/commands.ts';
-import { markCutOff } from './maintenance/check-files.ts';
+import { higherKey } from './indexes/append-index.ts';
+import { corruptPositions } from './indexes/find-records.ts';
+import type { Partition } from './indexes/partition.ts';
+import type { StoreState } from './indexes/store-state.ts';
+import {
+  type ApplyCommand,
+  type Command,
+  type CommandGroup,
+  checkNames,
+  type DocumentKind,
+  NO_CHANGE,
+} from './journal/commands.ts';
+import { markCutOff } from './maintenance/check-segment-files.ts';
 import { scrubSteps, suspectSteps } from './maintenance/scrub.ts';
 import { wipeStore } from './maintenance/wipe.ts';
-import { damagedBlocksOf, damageToRemember, firstCorruptVersions } from './reads/damage-reads.ts';
+import {
+  damagedBlocksOf,
+  damageToRemember,
+  firstCorruptVersions,
+  MissingFiles,
+} from './reads/damage-reads.ts';
 import { RootFingerprints } from './reads/fingerprints.ts';
 import { recordKeyOf } from './reads/key-reads.ts';
-import { MissingFiles } from './reads/missing-files.ts';
 import { placeholdersOf } from './reads/placeholders.ts';
-import { readShipment, SHIPMENT_FORMAT, unpackShipment } from './reads/shipments.ts';
+import { readShipment, SHIPMENT_FORMAT, unpackShipment } from './reads/ship-blocks.ts';
 import { StoreReads, VOTE_NOTE } from './reads/store-reads.ts';
 import { usageReads } from './reads/usage-reads.ts';
 import { RunningEngine } from './running-engine.ts';

@@ -1,15 +1,14 @@
 /** Writes commands to the journal in group commits, and executes them once they are flushed. */
 
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
-import { unknownOutcome } from '../system/store-error.ts';
-import type { ArrivingFrames } from './encoding/block-encoding.ts';
-import { totalBytes } from './encoding/frames.ts';
-import type { StoreState } from './index/store-state.ts';
+import { unknownOutcome } from '../disk/disk-errors.ts';
+import type { ArrivingFrames } from './blocks/block-encoding.ts';
+import { totalBytes } from './blocks/frames.ts';
+import type { StoreState } from './indexes/store-state.ts';
 import { type Command, type DecodedCommand, encodeCommand } from './journal/commands.ts';
 import type { Journal } from './journal/journal.ts';
-import { loadOf, sumOfLoads } from './maintenance/checkpoint-cost.ts';
 import type { Checkpointer } from './maintenance/checkpointer.ts';
-import type { DiskReserve } from './maintenance/disk-reserve.ts';
+import { type DiskReserve, loadOf, sumOfLoads } from './maintenance/disk-reserve.ts';
 import type { BlockStoreOptions } from './store-options.ts';
 import { execute, type HashedCommand, hashCommand, type Outcome } from './writes/execute.ts';
 
@@ -27,6 +26,8 @@ interface CommitQueueOptions {
 
 interface Waiting extends DecodedCommand {
   readonly encoded: readonly Uint8Array[];
+  /** The size of `encoded`. */
+  readonly bytes: number;
   readonly hasRecords: boolean;
   readonly resolve: (outcome: Outcome) => void;
   readonly reject: (cause: unknown) => void;
@@ -58,8 +59,10 @@ export class CommitQueue {
       if (this.#waitingBytes >= this.#options.state.settings.queueBytesMax)
         throw new MendlogError('OVERLOADED', 'too many writes are waiting for the disk: nothing was written');
       const { encoded, command: own, frames } = encodeCommand(command, groups);
+      const bytes = totalBytes(encoded);
       this.#waiting.push({
         encoded,
+        bytes,
         command: own,
         frames,
         shipped: groups?.map((group) => group.encoded),
@@ -67,7 +70,7 @@ export class CommitQueue {
         resolve,
         reject,
       });
-      this.#waitingBytes += totalBytes(encoded) + COMMAND_BYTES;
+      this.#waitingBytes += bytes + COMMAND_BYTES;
       this.#draining ??= this.#drain();
     });
   }
@@ -112,7 +115,7 @@ export class CommitQueue {
     const bytesMax = this.#options.state.settings.checkpointBytes / 4;
     let [count, bytes] = [0, 0];
     while (count < this.#waiting.length && bytes < bytesMax)
-      bytes += totalBytes((this.#waiting[count++] as Waiting).encoded);
+      bytes += (this.#waiting[count++] as Waiting).bytes;
     this.#waitingBytes -= bytes + count * COMMAND_BYTES;
     return this.#waiting.splice(0, count);
   }
@@ -132,7 +135,7 @@ export class CommitQueue {
    */
   async #admit(batch: readonly Waiting[]): Promise<void> {
     const { state, checkpointer, reserve, watch } = this.#options;
-    const bytes = totalBytes(batch.flatMap(({ encoded }) => encoded));
+    const bytes = batch.reduce((sum, one) => sum + one.bytes, 0);
     const rows = batch.map(loadOf).reduce(sumOfLoads);
     const fits = (): boolean => reserve.admits(bytes, rows);
     if (fits()) return;
@@ -164,7 +167,13 @@ export class CommitQueue {
     if (this.#failure !== undefined) throw this.#failure;
     if (state.row.storeId !== storeId()) {
       const renewal = encodeCommand({ kind: 'renew', storeId: storeId() });
-      batch.unshift({ ...renewal, hasRecords: false, resolve: () => {}, reject: () => {} });
+      batch.unshift({
+        ...renewal,
+        bytes: totalBytes(renewal.encoded),
+        hasRecords: false,
+        resolve: () => {},
+        reject: () => {},
+      });
     }
     const [written, hashed] = await Promise.allSettled([this.#write(batch), this.#hash(batch)]);
     this.isRefused = written.status === 'rejected';

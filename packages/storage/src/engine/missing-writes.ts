@@ -5,7 +5,7 @@
 
 import { frameCounter, frameTimeMs, itemsOf } from '@mendlog/core';
 import type { LossEntry } from '@mendlog/core/repair';
-import type { StoreState } from './index/store-state.ts';
+import type { StoreState } from './indexes/store-state.ts';
 import { decodeCommands } from './journal/commands.ts';
 import type { JournalCommit } from './journal/journal-format.ts';
 import type { JournalGap } from './journal/recover-journal.ts';

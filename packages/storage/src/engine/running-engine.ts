@@ -3,13 +3,13 @@
 import { MendlogError, messageOf } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { CommitQueue } from './commit-queue.ts';
-import type { StoreState } from './index/store-state.ts';
+import { loadState } from './crash-recovery.ts';
+import type { StoreState } from './indexes/store-state.ts';
 import { NO_CHANGE } from './journal/commands.ts';
 import type { Journal } from './journal/journal.ts';
-import { loadState } from './load-state.ts';
 import { Checkpointer } from './maintenance/checkpointer.ts';
-import { Cleaner } from './maintenance/cleaner.ts';
 import { DiskReserve } from './maintenance/disk-reserve.ts';
+import { Cleaner } from './maintenance/remove-trimmed-records.ts';
 import type { BlockStoreOptions } from './store-options.ts';
 import type { Applied } from './writes/apply-records.ts';
 import type { HashedCommand, Outcome } from './writes/execute.ts';
@@ -54,7 +54,7 @@ export class RunningEngine {
     const onExecuted = (command: HashedCommand, outcome: Outcome, index: number): void => {
       options.onCommand?.(command, state.row.sequence, index);
       if (typeof outcome !== 'boolean') events.onApplied(outcome);
-      tasks.run('storage-cleanup', () => this.cleaner.run());
+      if (state.uncleaned.size > 0) tasks.run('storage-cleanup', () => this.cleaner.run());
     };
     this.state = state;
     this.checkpointer = checkpointer;

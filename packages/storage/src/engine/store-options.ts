@@ -2,14 +2,14 @@
 
 import type { DigestKernel } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { DiskWatch } from '../system/disk-watch.ts';
-import type { StoreIdentity } from './index/store-state.ts';
+import type { DiskWatch } from '../disk/disk-watch.ts';
+import type { StoreIdentity } from './indexes/store-state.ts';
 import type { DecodedCommand } from './journal/commands.ts';
 import type { Compress } from './maintenance/encode-blocks.ts';
 import type { MissingWrites } from './missing-writes.ts';
+import type { EngineSettings } from './ports/checkpoint-and-block-sizes.ts';
 import type { Database } from './ports/database.ts';
 import type { Files } from './ports/files.ts';
-import type { EngineSettings } from './settings/checkpoint-and-block-sizes.ts';
 
 export interface BlockStoreOptions {
   readonly runtime: Runtime;

@@ -1,10 +1,8 @@
 /** Formats that are both stored and sent between nodes. */
 
-export { isIntactFrame } from '../bytes/verify-frame.ts';
 export { ClusterIdentityShape } from './cluster-identity-schema.ts';
 export { add48, low48, RecentFingerprints, watermarkHash } from './fingerprint.ts';
-export { sealSecret, unsealSecret } from './sealed-secret.ts';
-export { secretCheckText } from './secret-check.ts';
+export { sealSecret, secretCheckText, unsealSecret } from './hash-secret.ts';
 export {
   grantShape,
   ISSUERS_MAX,
@@ -14,3 +12,4 @@ export {
   TokenId,
   TokenName,
 } from './token-schemas.ts';
+export { isIntactFrame } from './verify-frame.ts';

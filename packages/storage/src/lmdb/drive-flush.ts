@@ -6,7 +6,7 @@
  * The commit is already in the file, so a failed flush cannot reject it. It is retried while callers wait.
  */
 import { flushToDisk } from '../data-dir/durable-file.ts';
-import { unknownOutcome } from '../system/store-error.ts';
+import { unknownOutcome } from '../disk/disk-errors.ts';
 import { RetryLoop } from './retry-loop.ts';
 
 export class DriveFlush {

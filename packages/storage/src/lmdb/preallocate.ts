@@ -5,7 +5,7 @@
  * reserved space.
  */
 import { closeSync, openSync } from 'node:fs';
-import { koffi } from '../system/koffi.ts';
+import { koffi } from '../disk/koffi.ts';
 
 const KEEP_SIZE = 1;
 

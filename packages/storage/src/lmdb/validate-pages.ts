@@ -18,7 +18,7 @@
 
 import { readSync } from 'node:fs';
 import { codeOf, MendlogError } from '@mendlog/core';
-import type { RowChecksum } from './row-checksum.ts';
+import type { RowChecksum } from '../formats/row-checksum.ts';
 
 export const PAGE_HEADER_BYTES = 24;
 export const NODE_HEADER_BYTES = 8;

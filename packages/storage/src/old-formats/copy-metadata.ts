@@ -10,7 +10,7 @@ import {
   packItems,
   type StoredHintBatch,
 } from '@mendlog/core';
-import { higherKey } from '../engine/index/append-index.ts';
+import { higherKey } from '../engine/indexes/append-index.ts';
 import type { Command } from '../engine/journal/commands.ts';
 import { inParts } from '../engine/maintenance/place-blocks.ts';
 import { recordKeyOf } from '../engine/reads/key-reads.ts';

@@ -5,9 +5,9 @@
 
 import { isSameRow, packItems, ROW_BYTES } from '@mendlog/core';
 import type { BlockStore } from '../engine/block-store.ts';
-import { arrivalAt } from '../engine/blocks/positions.ts';
-import { totalBytes } from '../engine/encoding/frames.ts';
-import { segmentOf } from '../engine/index/digest-tree.ts';
+import { arrivalAt } from '../engine/blocks/block.ts';
+import { totalBytes } from '../engine/blocks/frames.ts';
+import { segmentOf } from '../engine/indexes/digest-tree.ts';
 import type { IndexedPartition } from './index-rows.ts';
 import type { LegacyPartition, LegacyStore } from './legacy-store.ts';
 import { type CopiedRecord, LiveRecords } from './live-records.ts';

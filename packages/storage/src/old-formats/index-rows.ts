@@ -8,8 +8,8 @@ import {
   VERSION_BYTES,
   type Version,
 } from '@mendlog/core';
-import { viewOf } from '../bytes/view-of.ts';
-import { ORDINALS } from '../engine/blocks/positions.ts';
+import { ORDINALS } from '../engine/blocks/block.ts';
+import { viewOf } from '../formats/bytes.ts';
 import { POSITIONS } from './pack-block.ts';
 
 /** Live records of one arrival number, with consecutive counters and positions. */

@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { APPEND_KEY_BYTES, type AppendClaim, type LogRecord, ROW_BYTES, readVersion } from '@mendlog/core';
 import type { RootDatabase } from 'lmdb';
 import { z } from 'zod';
-import { viewOf } from '../bytes/view-of.ts';
 import type { StoredRow } from '../engine/ports/database.ts';
 import { objectFormat } from '../engine/tables/row-format.ts';
+import { viewOf } from '../formats/bytes.ts';
+import { RowChecksum } from '../formats/row-checksum.ts';
 import { openLmdb } from '../lmdb/open-lmdb.ts';
-import { RowChecksum } from '../lmdb/row-checksum.ts';
 import { corruptionIn } from '../lmdb/validate-file.ts';
 import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.ts';
 import {

@@ -3,13 +3,19 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MembershipNote } from '@mendlog/core';
-import { codeOf, type DigestKernel, MendlogError, messageOf, type StoredHintBatch } from '@mendlog/core';
+import {
+  codeOf,
+  type DigestKernel,
+  type MembershipNote,
+  MendlogError,
+  messageOf,
+  type StoredHintBatch,
+} from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 import type { RootDatabase } from 'lmdb';
 import { CHECKED_FORMAT, OLDEST_FORMAT, type StoreMeta } from '../data-dir/meta-file.ts';
-import { ORDINALS } from '../engine/blocks/positions.ts';
-import type { StoreIdentity } from '../engine/index/store-state.ts';
+import { ORDINALS } from '../engine/blocks/block.ts';
+import type { StoreIdentity } from '../engine/indexes/store-state.ts';
 import { openLmdb } from '../lmdb/open-lmdb.ts';
 import { makeLmdbFileSafe } from '../lmdb/validate-file.ts';
 import { hasPeersIn } from '../store/store-identity.ts';

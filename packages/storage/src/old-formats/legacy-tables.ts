@@ -6,7 +6,7 @@
 import { codeOf, MendlogError } from '@mendlog/core';
 import type { Key, Database as LmdbTable, RootDatabase } from 'lmdb';
 import { Packr } from 'msgpackr';
-import { RowChecksum } from '../lmdb/row-checksum.ts';
+import { RowChecksum } from '../formats/row-checksum.ts';
 import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.ts';
 
 export type BinaryTable = LmdbTable<Buffer, Buffer>;

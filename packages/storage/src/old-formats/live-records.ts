@@ -10,7 +10,7 @@ import {
   TAG_BYTES,
 } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { arrivalAt } from '../engine/blocks/positions.ts';
+import { arrivalAt } from '../engine/blocks/block.ts';
 import type { IndexedRun } from './index-rows.ts';
 import type { LegacyStore } from './legacy-store.ts';
 import type { EntryRecord, LoggedRecord } from './log-entry.ts';

@@ -11,8 +11,8 @@
  */
 
 import { type DigestKernel, readVersion, TAG_BYTES, VERSION_BYTES, type Version } from '@mendlog/core';
-import { ORDINALS } from '../engine/blocks/positions.ts';
-import { plainView } from '../engine/encoding/frames.ts';
+import { ORDINALS } from '../engine/blocks/block.ts';
+import { plainView } from '../engine/blocks/frames.ts';
 
 /** A checksum function: BLAKE3, keyed by the log's ID. */
 export type Checksum = (bytes: Uint8Array) => Uint8Array;

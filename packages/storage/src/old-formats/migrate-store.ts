@@ -23,7 +23,7 @@ import {
 import { discardNextLog } from '../data-dir/next-log.ts';
 import { forgetCleanStop } from '../data-dir/stop-file.ts';
 import { metaOf } from '../data-dir/stored-secret.ts';
-import type { StoreIdentity } from '../engine/index/store-state.ts';
+import type { StoreIdentity } from '../engine/indexes/store-state.ts';
 import { corruptionIn } from '../lmdb/validate-file.ts';
 import type { ReplaceStore } from '../store/lmdb-store.ts';
 import { confirmIdentity, openMeta, setJournalAside } from '../store/store-identity.ts';

@@ -14,8 +14,8 @@
  */
 
 import { APPEND_KEY_BYTES, FRAME_HEADER_BYTES, FRAME_VERSION_AT, MendlogError } from '@mendlog/core';
-import { ORDINALS } from '../engine/blocks/positions.ts';
-import type { Frames } from '../engine/encoding/frames.ts';
+import { ORDINALS } from '../engine/blocks/block.ts';
+import type { Frames } from '../engine/blocks/frames.ts';
 
 /** Consecutive frames. An address is the partition ID times POSITIONS, plus the position within the pack. */
 export interface BlockRecords extends Frames {

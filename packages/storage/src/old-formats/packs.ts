@@ -9,9 +9,9 @@
 
 import { brotliDecompressSync } from 'node:zlib';
 import { itemAt } from '@mendlog/core';
-import { arrivalAt } from '../engine/blocks/positions.ts';
-import { plainView } from '../engine/encoding/frames.ts';
-import { RowChecksum } from '../lmdb/row-checksum.ts';
+import { arrivalAt } from '../engine/blocks/block.ts';
+import { plainView } from '../engine/blocks/frames.ts';
+import { RowChecksum } from '../formats/row-checksum.ts';
 import type { BinaryTable } from './legacy-tables.ts';
 import { type Checksum, type LoggedRecord, numberKey } from './log-entry.ts';
 import { BLOCK_BYTES_MAX, decodeBlock, PACK_SLOTS, POSITIONS } from './pack-block.ts';

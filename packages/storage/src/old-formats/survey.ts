@@ -1,8 +1,8 @@
 /** Verifies all checksums of a legacy store, and finds out from its index which records the corrupt parts held. */
 
 import { formatVersion, type LogRecord, type Version } from '@mendlog/core';
-import { isIntactFrame } from '../bytes/verify-frame.ts';
-import { arrivalAt } from '../engine/blocks/positions.ts';
+import { arrivalAt } from '../engine/blocks/block.ts';
+import { isIntactFrame } from '../formats/verify-frame.ts';
 import type { LegacyIndex } from './legacy-index.ts';
 import type { LegacyPartition, LegacyStore } from './legacy-store.ts';
 import type { EntryRecord } from './log-entry.ts';

@@ -6,23 +6,22 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { MendlogError, packItems, TAG_BYTES } from '@mendlog/core';
+import { EraserSet, frameVersion, MendlogError, packItems, TAG_BYTES, type TailRecord } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { BLOCK_FORMAT, checkSecret, readMeta } from '../data-dir/meta-file.ts';
 import type { BlockStore } from '../engine/block-store.ts';
 import { type Block, IN_DATABASE, liveRecords, type StoredBlock } from '../engine/blocks/block.ts';
+import { storedBytesOf } from '../engine/blocks/block-encoding.ts';
 import { decodeBlock, sourceOf } from '../engine/blocks/block-reader.ts';
+import { findBlocks } from '../engine/blocks/find-blocks.ts';
+import type { Frames } from '../engine/blocks/frames.ts';
 import { isSegmentName, segmentName } from '../engine/blocks/segment-files.ts';
-import { storedBytesOf } from '../engine/encoding/block-encoding.ts';
-import { findBlocks } from '../engine/encoding/find-blocks.ts';
-import type { Frames } from '../engine/encoding/frames.ts';
-import { SUM_RECORDS } from '../engine/index/digest-sum.ts';
+import { SUM_RECORDS } from '../engine/indexes/digest-tree.ts';
 import { type JournalCommit, saltInTitle } from '../engine/journal/journal-format.ts';
 import { continuesFrom, JOURNAL_FILES, readJournal } from '../engine/journal/recover-journal.ts';
-import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.ts';
-import { SystemFiles } from '../engine/system/system-files.ts';
+import { JOURNAL_PAGE_BYTES } from '../engine/ports/checkpoint-and-block-sizes.ts';
 import type { LmdbStoreOptions } from '../store/store-options.ts';
-import { removeErased } from './remove-erased.ts';
+import { SystemFiles } from '../store/system-files.ts';
 import { replayJournal } from './replay-journal.ts';
 import { type SurvivingRows, survivingRows } from './surviving-rows.ts';
 
@@ -183,5 +182,36 @@ function* unassignedBytes({
       if (length > 0)
         yield { place: name.replace('.segment', ''), start, bytes: files.read(name, start, length) };
     }
+  }
+}
+
+// Applies erasers (records that erase another record) across partitions. A salvaged block whose database row is lost
+// becomes a partition of its own, so an eraser and its victim may end up in different partitions.
+
+const PAGE = { recordsMax: 4096, bytesMax: 4 * 1024 * 1024 };
+
+/** Removes each record whose eraser is anywhere in the store, if the partition of either is unknown. */
+async function removeErased(store: BlockStore, unassigned: ReadonlySet<string>): Promise<void> {
+  const [all, homeless] = [new EraserSet(), new EraserSet()];
+  for (const records of pagesOf(store))
+    for (const { partition, frame } of records) {
+      all.add(frame);
+      if (unassigned.has(partition)) homeless.add(frame);
+    }
+  if (all.isEmpty) return;
+  for (const records of pagesOf(store))
+    await Promise.all(
+      records
+        .filter(({ partition, frame }) => (unassigned.has(partition) ? all : homeless).erases(frame))
+        .map(({ partition, frame }) =>
+          store.run({ kind: 'remove', partition, versions: [frameVersion(frame)] }),
+        ),
+    );
+}
+
+function* pagesOf(store: BlockStore): Generator<readonly TailRecord[]> {
+  for (let page = store.tail(PAGE); ; page = store.tail({ ...PAGE, after: page.cursor })) {
+    yield page.records;
+    if (page.atEnd) return;
   }
 }

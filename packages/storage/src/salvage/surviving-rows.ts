@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 import type { Block } from '../engine/blocks/block.ts';
 import { BLOCK_ROWS } from '../engine/blocks/block-rows.ts';
-import { METADATA_SCOPES } from '../engine/index/metadata.ts';
-import { PARTITION_ROWS, type PartitionRow } from '../engine/index/partition.ts';
-import { type StoreRow, storeRowIn } from '../engine/index/store-state.ts';
+import { METADATA_SCOPES } from '../engine/indexes/metadata.ts';
+import { PARTITION_ROWS, type PartitionRow } from '../engine/indexes/partition.ts';
+import { type StoreRow, storeRowIn } from '../engine/indexes/store-state.ts';
 import { NUMBER_KEYS, scopeOf } from '../engine/tables/row-format.ts';
 import { isIntactRow, TABLES, type TableSchema } from '../engine/tables/schema.ts';
 import { DamagedFile, type LooseRow } from '../lmdb/damaged-file.ts';

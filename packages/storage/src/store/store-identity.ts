@@ -16,7 +16,7 @@ import {
 import { OpenMeta } from '../data-dir/open-meta.ts';
 import { makePrivateFolder } from '../data-dir/private-files.ts';
 import { copySealedSecret } from '../data-dir/stored-secret.ts';
-import type { StoreIdentity } from '../engine/index/store-state.ts';
+import type { StoreIdentity } from '../engine/indexes/store-state.ts';
 import type { LmdbStoreOptions } from './store-options.ts';
 
 /**

@@ -2,7 +2,7 @@
 
 import type { DigestKernel, DiskTrouble } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { EngineSettings } from '../engine/settings/checkpoint-and-block-sizes.ts';
+import type { EngineSettings } from '../engine/ports/checkpoint-and-block-sizes.ts';
 
 export interface LmdbStoreOptions {
   readonly dataDir: string;

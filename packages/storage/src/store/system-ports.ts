@@ -3,15 +3,15 @@
 import { statfsSync } from 'node:fs';
 import { partitionKey } from '@mendlog/merkle';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { compressionThread } from '../compression/compression-thread.ts';
 import { makePrivateFolder } from '../data-dir/private-files.ts';
+import type { DiskWatch } from '../disk/disk-watch.ts';
 import { ShrinkingDatabase } from '../engine/maintenance/shrinking-database.ts';
-import { settingsForDisk } from '../engine/settings/checkpoint-and-block-sizes.ts';
+import { settingsForDisk } from '../engine/ports/checkpoint-and-block-sizes.ts';
 import type { BlockStoreOptions } from '../engine/store-options.ts';
-import { LmdbDatabase } from '../engine/system/lmdb-database.ts';
-import { SystemFiles } from '../engine/system/system-files.ts';
-import type { DiskWatch } from '../system/disk-watch.ts';
+import { LmdbDatabase } from '../lmdb/lmdb-database.ts';
+import { compressionThread } from './compression-thread.ts';
 import type { LmdbStoreOptions } from './store-options.ts';
+import { SystemFiles } from './system-files.ts';
 
 export interface SystemPorts
   extends Pick<BlockStoreOptions, 'runtime' | 'files' | 'settings' | 'compress' | 'kernel' | 'tagKeyOf'> {

@@ -16,7 +16,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore, TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { readMeta } from '../../src/data-dir/meta-file.ts';
-import { compressBlocks } from '../../src/engine/encoding/compress-blocks.ts';
+import { compressBlocks } from '../../src/engine/blocks/compress-blocks.ts';
 import type { LmdbStore } from '../../src/store/lmdb-store.ts';
 
 const WAIT = { timeout: 20_000 };

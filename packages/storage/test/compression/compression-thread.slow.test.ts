@@ -6,7 +6,7 @@ import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CompressionThread, compressionThread } from '../../src/compression/compression-thread.ts';
+import { CompressionThread, compressionThread } from '../../src/store/compression-thread.ts';
 
 const blocksOf = (count: number) =>
   counters(1, count).map(() =>
@@ -24,7 +24,9 @@ test('compression thread: accepts only large jobs', async () => {
 });
 
 test('compression thread: takes all jobs while it starts, and gets help only once it runs', async () => {
-  const threads = new CompressionThread(new URL('../../src/compression/thread-main.ts', import.meta.url));
+  const threads = new CompressionThread(
+    new URL('../../src/store/compression-thread-main.ts', import.meta.url),
+  );
   const onStarted = vi.fn();
   process.on('worker', onStarted);
   onTestFinished(() => void process.off('worker', onStarted));

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { cacheChecksums, checksumOf } from '../../src/engine/encoding/checksums.ts';
+import { cacheChecksums, checksumOf } from '../../src/engine/blocks/checksums.ts';
 
 const noise = () => new Uint8Array(createHash('shake128', { outputLength: 70_000 }).update('').digest());
 

@@ -2,8 +2,8 @@ import { NO_TIME } from '@mendlog/query';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { findEventTimes } from '../../src/engine/encoding/compress-blocks.ts';
-import { joinEventTimes, packEventTimes } from '../../src/engine/encoding/event-times.ts';
+import { findEventTimes } from '../../src/engine/blocks/compress-blocks.ts';
+import { joinEventTimes, packEventTimes } from '../../src/engine/blocks/event-times.ts';
 
 const LINES = ['{"time":"2026-03-01T10:00:00Z"}', '2025-07-01 08:00:00 INFO local', 'no time'];
 const timesOf = (...lines: string[]) =>

@@ -4,7 +4,7 @@ import { BlockDisk } from '@mendlog/test-support/block-store';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
 import type { BlockStore } from '../../src/engine/block-store.ts';
-import { type KeyRun, RunCache } from '../../src/engine/index/run-cache.ts';
+import { type KeyRun, RunCache } from '../../src/engine/indexes/tombstone-run-cache.ts';
 import { SCANNED_ROWS_MAX } from '../../src/engine/reads/key-scans.ts';
 
 const keyOf = (n: number) => `k${String(n).padStart(6, '0')}`;

@@ -4,9 +4,9 @@ import { frame, version } from '@mendlog/test-support/records';
 import { hex, tagOfFrame } from '@mendlog/test-support/store-digests';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { joinHeaders, splitHeaders } from '../../src/engine/encoding/header-prediction.ts';
-import { encodeRaw, RAW_ENCODING } from '../../src/engine/encoding/raw-encoding.ts';
-import { buildFilter, mayHaveToken } from '../../src/engine/encoding/token-filter.ts';
+import { joinHeaders, splitHeaders } from '../../src/engine/blocks/header-prediction.ts';
+import { encodeRaw, RAW_ENCODING } from '../../src/engine/blocks/raw-encoding.ts';
+import { buildFilter, mayHaveToken } from '../../src/engine/blocks/token-filter.ts';
 import { encodeCommit, journalTitle, scanJournal } from '../../src/engine/journal/journal-format.ts';
 
 const anyFrame = fc

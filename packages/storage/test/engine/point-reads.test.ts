@@ -5,8 +5,8 @@ import { counters, frameOf, groupOf, version } from '@mendlog/test-support/recor
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { COLUMN_ENCODING } from '../../src/engine/encoding/column-encoding.ts';
-import { SystemFiles } from '../../src/engine/system/system-files.ts';
+import { COLUMN_ENCODING } from '../../src/engine/blocks/column-encoding.ts';
+import { SystemFiles } from '../../src/store/system-files.ts';
 
 const RECORDS = 4000;
 const settings = { blockBytes: 16_384, compressedBlockBytes: 32_768, smallBytes: 1024, inlineBytes: 0 };

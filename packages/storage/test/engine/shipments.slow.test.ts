@@ -18,7 +18,7 @@ import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { pack, unpack } from 'msgpackr';
 import { afterEach, expect, test, vi } from 'vitest';
-import { compressionThread } from '../../src/compression/compression-thread.ts';
+import { compressionThread } from '../../src/store/compression-thread.ts';
 
 const LINES = 12_000;
 const ALL = { from: 0, to: 63_999 };

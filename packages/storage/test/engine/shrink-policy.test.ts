@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { missingBytes, ShrinkPolicy } from '../../src/engine/maintenance/shrink-policy.ts';
-import { settingsForDisk } from '../../src/engine/settings/checkpoint-and-block-sizes.ts';
+import { settingsForDisk } from '../../src/engine/ports/checkpoint-and-block-sizes.ts';
 
 const SPACE = { pageBytes: 4096, usedBytes: 100e6, unusedBytes: 100e6, diskFreeBytes: 1e9 };
 const newPolicy = () => new ShrinkPolicy(settingsForDisk(1e12), 0);

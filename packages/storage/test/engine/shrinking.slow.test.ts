@@ -10,17 +10,17 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
 import { flushToDisk, renamePatiently } from '../../src/data-dir/durable-file.ts';
+import { freeBytes } from '../../src/disk/disk-errors.ts';
 import { ShrinkingDatabase } from '../../src/engine/maintenance/shrinking-database.ts';
-import { settingsForDisk } from '../../src/engine/settings/checkpoint-and-block-sizes.ts';
-import { LmdbDatabase } from '../../src/engine/system/lmdb-database.ts';
+import { settingsForDisk } from '../../src/engine/ports/checkpoint-and-block-sizes.ts';
 import { NUMBER_KEYS } from '../../src/engine/tables/row-format.ts';
 import { TABLE_NAMES, TABLES } from '../../src/engine/tables/schema.ts';
+import { LmdbDatabase } from '../../src/lmdb/lmdb-database.ts';
 import { openLmdb } from '../../src/lmdb/open-lmdb.ts';
-import { freeBytes } from '../../src/system/store-error.ts';
 
 vi.mock('../../src/data-dir/durable-file.ts', { spy: true });
 vi.mock('../../src/lmdb/open-lmdb.ts', { spy: true });
-vi.mock('../../src/system/store-error.ts', { spy: true });
+vi.mock('../../src/disk/disk-errors.ts', { spy: true });
 afterEach(() => void vi.resetAllMocks());
 
 const KEYS = counters(1, 1000);

@@ -4,7 +4,7 @@ import { codeOf } from '@mendlog/core';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { SystemFiles } from '../../src/engine/system/system-files.ts';
+import { SystemFiles } from '../../src/store/system-files.ts';
 import { fillDiskWhere } from '../support/full-disk.ts';
 
 afterEach(() => void vi.restoreAllMocks());

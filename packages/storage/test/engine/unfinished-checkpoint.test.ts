@@ -9,8 +9,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
 import { DiskReserve } from '../../src/engine/maintenance/disk-reserve.ts';
-import { LmdbDatabase } from '../../src/engine/system/lmdb-database.ts';
 import { Environment } from '../../src/lmdb/environment.ts';
+import { LmdbDatabase } from '../../src/lmdb/lmdb-database.ts';
 import { fillDiskWhere } from '../support/full-disk.ts';
 
 afterEach(() => void vi.restoreAllMocks());

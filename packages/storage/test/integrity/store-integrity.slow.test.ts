@@ -9,8 +9,8 @@ import { EVERYTHING, expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
+import { RowChecksum } from '../../src/formats/row-checksum.ts';
 import { openLmdb } from '../../src/lmdb/open-lmdb.ts';
-import { RowChecksum } from '../../src/lmdb/row-checksum.ts';
 import { openStore } from '../../src/open-store.ts';
 import { LmdbStore } from '../../src/store/lmdb-store.ts';
 

@@ -13,8 +13,8 @@ vi.mock('../../src/lmdb/preallocate.ts', () => ({
     file.room += more;
   },
 }));
-vi.mock('../../src/system/store-error.ts', async (load) => ({
-  ...(await load<typeof import('../../src/system/store-error.ts')>()),
+vi.mock('../../src/disk/disk-errors.ts', async (load) => ({
+  ...(await load<typeof import('../../src/disk/disk-errors.ts')>()),
   freeBytes: () => {
     return disk.free;
   },

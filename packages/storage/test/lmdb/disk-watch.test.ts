@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { DiskWatch } from '../../src/system/disk-watch.ts';
+import { DiskWatch } from '../../src/disk/disk-watch.ts';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { RowChecksum } from '../../src/lmdb/row-checksum.ts';
+import { RowChecksum } from '../../src/formats/row-checksum.ts';
 
 const checksum = new RowChecksum('rows');
 const bytesOf = (length: number) => Buffer.from(Array.from({ length }, (_, i) => (i * 167 + length) % 256));

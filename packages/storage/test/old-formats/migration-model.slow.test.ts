@@ -14,7 +14,7 @@ import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { positionOfCursor } from '../../src/engine/blocks/positions.ts';
+import { positionOfCursor } from '../../src/engine/blocks/block.ts';
 import { openMigrated } from '../../src/open-store.ts';
 import type { LmdbStore } from '../../src/store/lmdb-store.ts';
 

@@ -1,9 +1,9 @@
 /** The parts of a partition that the block layer uses. */
 
 import type { BlockExtent } from '@mendlog/core';
-import type { Frames } from '../encoding/frames.ts';
 import type { Rows } from '../tables/rows.ts';
 import type { Block } from './block.ts';
+import type { Frames } from './frames.ts';
 
 export interface BlockOwner {
   readonly blocks: Rows<number, Block>;

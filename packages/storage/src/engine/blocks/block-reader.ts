@@ -2,6 +2,8 @@
 
 import { crc32 } from 'node:zlib';
 import { type ColumnParts, codeOf, type LruCache, lruCache, MendlogError } from '@mendlog/core';
+import type { Files } from '../ports/files.ts';
+import { type Block, IN_DATABASE, type Located, type StoredBlock } from './block.ts';
 import {
   type BlockContents,
   type BlockEncoding,
@@ -11,15 +13,13 @@ import {
   type KnownRecord,
   storedBytesOf,
   UNREADABLE,
-} from '../encoding/block-encoding.ts';
-import { BROTLI_ENCODING } from '../encoding/brotli-encoding.ts';
-import { checksumOf } from '../encoding/checksums.ts';
-import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from '../encoding/column-encoding.ts';
-import { plainView } from '../encoding/frames.ts';
-import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.ts';
-import type { Files } from '../ports/files.ts';
-import { type Block, IN_DATABASE, type Located, type StoredBlock } from './block.ts';
+} from './block-encoding.ts';
 import type { BlockOwner } from './block-owner.ts';
+import { BROTLI_ENCODING } from './brotli-encoding.ts';
+import { checksumOf } from './checksums.ts';
+import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from './column-encoding.ts';
+import { plainView } from './frames.ts';
+import { RAW_ENCODING, RAW_RECORD_BYTES } from './raw-encoding.ts';
 import { segmentName } from './segment-files.ts';
 
 /** Whether the caller wants many records of a block, or only a few or their hashes. */

@@ -1,13 +1,13 @@
 /** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
 
 import { frameTimeAt, itemAt, itemStart } from '@mendlog/core';
-import { lowerBound } from '../../bytes/lower-bound.ts';
-import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.ts';
-import { isWorthCompressing } from '../encoding/compress-blocks.ts';
-import { type FrameSlice, type HashedFrames, joinFrames, sliceBytes, tagAt } from '../encoding/frames.ts';
-import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.ts';
+import { lowerBound } from '../../formats/bytes.ts';
 import { addRun, addWriteTime, type Block, emptyBlock, partOfRun, type Run } from './block.ts';
+import type { BlockContents, EncodedBlock } from './block-encoding.ts';
 import type { BlockOwner } from './block-owner.ts';
+import { isBinary, isWorthCompressing } from './compress-blocks.ts';
+import { type FrameSlice, type HashedFrames, joinFrames, sliceBytes, tagAt } from './frames.ts';
+import { RAW_RECORD_BYTES } from './raw-encoding.ts';
 
 /**
  * The record count at which an uncompressed block ends, which limits the size of its database row if records are tiny.
@@ -124,7 +124,8 @@ export class Memtable<Owner extends BlockOwner> {
     if (frameBytes < this.#blockBytes && records < BLOCK_RECORDS_MAX) return this.#blockBytes - frameBytes;
     const contents = this.blocks.get(id);
     if (this.#compressedBytes === undefined || contents === undefined) return 0;
-    contents.isLarge ||= isWorthCompressing(joinFrames(contents.slices.slice(-1)));
+    const last = contents.slices.slice(-1);
+    contents.isLarge ||= !isBinary(last) && isWorthCompressing(joinFrames(last));
     return contents.isLarge && records < COMPRESSED_RECORDS_MAX && runs.length < BLOCK_RECORDS_MAX
       ? this.#compressedBytes - frameBytes
       : 0;

@@ -1,11 +1,11 @@
 /**
  * Tracks the live and dead bytes of the segment files, which hold encoded blocks and nothing else. Only the block rows
  * in the database say what a file contains: a file that no row refers to is unfinished or dead, unless the database is
- * outdated (check-files.ts).
+ * outdated (check-segment-files.ts).
  */
 
-import { storedBytesOf } from '../encoding/block-encoding.ts';
 import type { StoredBlock } from './block.ts';
+import { storedBytesOf } from './block-encoding.ts';
 
 export interface SegmentFile<Owner> {
   readonly number: number;

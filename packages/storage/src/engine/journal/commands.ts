@@ -5,12 +5,21 @@
  *   length of the fields u32 | records u32 | fields (MessagePack) | ends u32 | frames
  */
 
-import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
-import { LIMITS, MendlogError, mayKeep, type PartitionSummary } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.ts';
-import type { EncodedBlock } from '../encoding/block-encoding.ts';
-import { cacheChecksums } from '../encoding/checksums.ts';
-import { type Frames, longLived } from '../encoding/frames.ts';
+import {
+  type HintBatch,
+  LIMITS,
+  MendlogError,
+  mayKeep,
+  type PartitionSummary,
+  type RecordKey,
+  type RecordSource,
+  type StoredHintBatch,
+  type Version,
+} from '@mendlog/core';
+import { viewOf } from '../../formats/bytes.ts';
+import type { EncodedBlock } from '../blocks/block-encoding.ts';
+import { cacheChecksums } from '../blocks/checksums.ts';
+import { type Frames, longLived } from '../blocks/frames.ts';
 import { tupleFormat } from '../tables/row-format.ts';
 
 /**

@@ -10,8 +10,8 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { checksumOf } from '../encoding/checksums.ts';
-import { plainView, totalBytes } from '../encoding/frames.ts';
+import { checksumOf } from '../blocks/checksums.ts';
+import { plainView, totalBytes } from '../blocks/frames.ts';
 
 export interface JournalLayout {
   readonly salt: number;

@@ -4,8 +4,8 @@
  * metadata.
  */
 
-import { unknownOutcome } from '../../system/store-error.ts';
-import { totalBytes } from '../encoding/frames.ts';
+import { unknownOutcome } from '../../disk/disk-errors.ts';
+import { totalBytes } from '../blocks/frames.ts';
 import type { Files } from '../ports/files.ts';
 import { encodeCommit, type JournalLayout, wholePages, zeros } from './journal-format.ts';
 import type { JournalFile, RecoveredJournal } from './recover-journal.ts';

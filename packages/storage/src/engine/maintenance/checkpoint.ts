@@ -8,20 +8,20 @@
 
 import { codeOf } from '@mendlog/core';
 import { IN_DATABASE, type StoredBlock, storedAt } from '../blocks/block.ts';
+import { storedBytesOf } from '../blocks/block-encoding.ts';
+import { totalBytes } from '../blocks/frames.ts';
 import { type SegmentFile, segmentName } from '../blocks/segment-files.ts';
-import { storedBytesOf } from '../encoding/block-encoding.ts';
-import { totalBytes } from '../encoding/frames.ts';
-import type { Partition } from '../index/partition.ts';
-import type { StoreState } from '../index/store-state.ts';
+import type { Partition } from '../indexes/partition.ts';
+import { PUT_ROWS } from '../indexes/put-index.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { RowChange } from '../ports/database.ts';
 import type { Files } from '../ports/files.ts';
+import { scopeOf } from '../tables/row-format.ts';
 import type { FrozenRows } from '../tables/tables.ts';
-import { growthOf } from './checkpoint-cost.ts';
-import type { DiskReserve } from './disk-reserve.ts';
+import { type DiskReserve, growthOf, rowsFitting } from './disk-reserve.ts';
 import { type EncodeOptions, encodeBlocks, unwrittenBlocks } from './encode-blocks.ts';
-import { type EncodedPending, type PendingBlock, placeBlocks } from './place-blocks.ts';
-import { withTrimmedKeysFirst } from './trimmed-keys.ts';
+import { type EncodedPending, inParts, type PendingBlock, placeBlocks } from './place-blocks.ts';
 
 export interface CheckpointOptions extends EncodeOptions {
   readonly files: Files;
@@ -193,4 +193,33 @@ async function deleteFiles(
         () => state.storage.segments.forget(file),
         () => {},
       );
+}
+
+// Splits a checkpoint's commit when disk space is short. The put keys of trimmed records may be spread over their whole
+// table, so deleting them in one commit can need as much free space as the table takes. They can be deleted ahead of
+// the checkpoint instead, in small commits that reuse each other's pages: the trim is in the journal, so a replay
+// removes the records whether or not it finds their keys.
+
+/** Divides the changes of a checkpoint into commits. Only the last one has to be atomic. */
+function withTrimmedKeysFirst(state: StoreState, changes: readonly RowChange[]): RowChange[][] {
+  // Do not split during a backup, which may have copied the journal before the trim was in it.
+  if (state.storage.segments.isHeld()) return [[...changes]];
+  const trimmed: RowChange[] = [];
+  const others: RowChange[] = [];
+  for (const change of changes) (deletesTrimmedKey(state, change) ? trimmed : others).push(change);
+  trimmed.sort((a, b) => a.key.compare(b.key));
+  const rows = rowsFitting(state.settings.checkpointBytes / 2, state.tables.database.pageUse());
+  return [...inParts(trimmed, rows, () => 1), others];
+}
+
+function deletesTrimmedKey(
+  { tables, partitionsById }: StoreState,
+  { table, key, value }: RowChange,
+): boolean {
+  if (value !== undefined || !PUT_ROWS.table.copies.includes(table)) return false;
+  const stored = tables.database.get(table, key);
+  const intact = stored && PUT_ROWS.table.unseal(key, stored);
+  // A partition is forgotten only after all its records were trimmed.
+  const { trimmedTo = Number.POSITIVE_INFINITY } = partitionsById.get(scopeOf(key))?.row ?? {};
+  return intact !== undefined && PUT_ROWS.values.decode(intact).counter <= trimmedTo;
 }

@@ -2,12 +2,12 @@
 
 import { crc32 } from 'node:zlib';
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
-import type { DiskWatch } from '../../system/disk-watch.ts';
+import type { DiskWatch } from '../../disk/disk-watch.ts';
 import type { SegmentFile } from '../blocks/segment-files.ts';
-import type { Partition } from '../index/partition.ts';
+import type { Partition } from '../indexes/partition.ts';
 import { type CheckpointOptions, writeCheckpoint } from './checkpoint.ts';
+import { rewriteBlock } from './compact-blocks.ts';
 import { compressFullBlocks } from './encode-blocks.ts';
-import { rewriteBlock } from './rewrite-blocks.ts';
 
 export interface CheckpointerOptions extends CheckpointOptions {
   readonly storeId: () => string;
@@ -82,7 +82,8 @@ export class Checkpointer {
    */
   runIfFull(): void {
     const { journal, state } = this.#options;
-    if (!this.#isStopped) compressFullBlocks(this.#options, state.storage.memtable);
+    const { memtable } = state.storage;
+    if (!this.#isStopped && memtable.full.length > 0) compressFullBlocks(this.#options, memtable);
     if (journal.needsCheckpoint || state.tables.changedRows >= state.settings.checkpointRows) this.#start();
   }
 

@@ -4,12 +4,15 @@
  * needs it.
  */
 
-import { codeOf } from '@mendlog/core';
-import type { StoreState } from '../index/store-state.ts';
+import { codeOf, frameAppendKeyAt, frameHasKey, frameKeyAt } from '@mendlog/core';
+import type { Frames } from '../blocks/frames.ts';
+import { BUCKET_BYTES } from '../indexes/append-key-runs.ts';
+import type { StoreState } from '../indexes/store-state.ts';
+import type { DecodedCommand } from '../journal/commands.ts';
 import { zeros } from '../journal/journal-format.ts';
+import type { PageUse } from '../ports/database.ts';
 import type { Files } from '../ports/files.ts';
 import { NO_ROWS, type RowLoad } from '../tables/tables.ts';
-import { growthOf, sumOfLoads } from './checkpoint-cost.ts';
 
 const PREFIX = 'reserve-';
 /**
@@ -23,6 +26,8 @@ export class DiskReserve {
   readonly #files: Files;
   readonly #state: StoreState;
   readonly #partBytes: number;
+  /** The state of the database in which changed rows take the most space. */
+  readonly #worstPageUse: PageUse;
   /** The size of each reserve file that exists, by name. */
   readonly #held: Map<string, number>;
 
@@ -30,6 +35,8 @@ export class DiskReserve {
     this.#files = files;
     this.#state = state;
     this.#partBytes = Math.ceil(state.settings.checkpointBytes / PARTS_PER_CHECKPOINT);
+    const { pageBytes } = state.tables.database.pageUse();
+    this.#worstPageUse = { pageBytes, usedBytes: Number.POSITIVE_INFINITY, spareBytes: 0 };
     this.#held = new Map([...files.list()].filter(([name]) => name.startsWith(PREFIX)));
   }
 
@@ -57,7 +64,9 @@ export class DiskReserve {
 
   /** Whether so much space is free that any single commit fits, and `admits` need not be checked. */
   get hasPlenty(): boolean {
-    return this.roomBytes >= this.#state.settings.plentyBytes;
+    const { storage, tables, settings } = this.#state;
+    const unwrittenBytes = storage.memtable.bytes + growthOf(tables.unwritten, this.#worstPageUse);
+    return this.#availableBytes - unwrittenBytes >= settings.plentyBytes;
   }
 
   /** Whether the next checkpoint counts on scarce space that another program could take. */
@@ -139,4 +148,64 @@ export class DiskReserve {
     if (this.#files.freeBytes() < this.#partBytes) return undefined;
     return RESERVE_FILES.find((name) => (this.#held.get(name) ?? 0) < this.#partBytes);
   }
+}
+
+// Estimates the disk space that changed rows take in a checkpoint. A row of 50 bytes can cost whole pages.
+
+/** The pages that a changed row costs: its leaf, and a share of the branches above. */
+const PAGES_PER_ROW = 2;
+/** The size of a typical row without its key. */
+const ROW_BYTES = 64;
+/**
+ * The file space per byte of new rows: a B-tree page split leaves pages half empty, and repeats a key in a branch page.
+ */
+const SPLIT_FACTOR = 2.5;
+/**
+ * The rows that a write changes per partition: the partition row and a block row, with two copies each, and two digest
+ * rows.
+ */
+const ROWS_PER_GROUP = 6;
+
+/** Estimates by how many bytes the database file may grow when these rows are committed. */
+export function growthOf({ rows, bytes }: RowLoad, { pageBytes, usedBytes, spareBytes }: PageUse): number {
+  const copiedBytes = Math.min(usedBytes, PAGES_PER_ROW * rows * pageBytes);
+  return Math.max(0, copiedBytes + SPLIT_FACTOR * (bytes + ROW_BYTES * rows) - spareBytes);
+}
+
+/** How many rows can change within this much space. */
+export function rowsFitting(bytes: number, { pageBytes }: PageUse): number {
+  return Math.ceil(bytes / (PAGES_PER_ROW * pageBytes));
+}
+
+export function sumOfLoads(a: RowLoad, b: RowLoad): RowLoad {
+  return { rows: a.rows + b.rows, bytes: a.bytes + b.bytes };
+}
+
+/** Estimates the number and size of the rows that a command will change. */
+export function loadOf({ command, frames }: DecodedCommand): RowLoad {
+  const groups = command.kind === 'apply' ? command.groups.length + command.hints.length : 1;
+  return sumOfLoads(keyRowsOf(frames), { rows: ROWS_PER_GROUP * groups, bytes: 0 });
+}
+
+function keyRowsOf({ bytes, ends }: Frames): RowLoad {
+  const load = { rows: 0, bytes: 0 };
+  let [start, bucketAt] = [0, 0];
+  for (const end of ends) {
+    const at = frameAppendKeyAt(bytes, start);
+    if (at > 0) {
+      if (!isSameBucket(bytes, at, bucketAt)) load.rows++;
+      bucketAt = at;
+    } else if (frameHasKey(bytes, start)) {
+      const { from, to } = frameKeyAt(bytes, start);
+      load.rows++;
+      load.bytes += to - from;
+    }
+    start = end;
+  }
+  return load;
+}
+
+function isSameBucket(bytes: Uint8Array, a: number, b: number): boolean {
+  for (let i = 0; i < BUCKET_BYTES; i++) if (bytes[a + i] !== bytes[b + i]) return false;
+  return true;
 }

@@ -1,12 +1,12 @@
 /** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
 import { holdsUsedKeys, isInternalPartition } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { EncodedBlock } from '../blocks/block-encoding.ts';
+import { compressAsRows, findEventTimes, isBinary, isWorthCompressing } from '../blocks/compress-blocks.ts';
+import { type Frames, joinFrames } from '../blocks/frames.ts';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.ts';
-import type { EncodedBlock } from '../encoding/block-encoding.ts';
-import { compressAsRows, findEventTimes, isBinary, isWorthCompressing } from '../encoding/compress-blocks.ts';
-import { type Frames, joinFrames, sliceView } from '../encoding/frames.ts';
-import { encodeRaw } from '../encoding/raw-encoding.ts';
-import type { Partition } from '../index/partition.ts';
+import { encodeRaw } from '../blocks/raw-encoding.ts';
+import type { Partition } from '../indexes/partition.ts';
 import { type EncodedPending, inParts, type PendingBlock } from './place-blocks.ts';
 
 export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
@@ -104,8 +104,7 @@ async function encodePart(
 
 /** Joins a block's frames, unless it is encoded or binary. A binary block is written as it is, which needs no copy. */
 function framesToExamine({ encoded, slices }: Unwritten['contents']): Frames | undefined {
-  const last = slices.at(-1);
-  return encoded || (last && isBinary(sliceView(last))) ? undefined : joinFrames(slices);
+  return encoded || isBinary(slices) ? undefined : joinFrames(slices);
 }
 
 function hasPlaceholders({ runs }: Unwritten['block']): boolean {

@@ -1,9 +1,9 @@
 /** Divides the blocks of a checkpoint among files. */
 
 import type { Block } from '../blocks/block.ts';
-import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.ts';
-import type { Partition } from '../index/partition.ts';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
+import { type EncodedBlock, storedBytesOf } from '../blocks/block-encoding.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { EngineSettings } from '../ports/checkpoint-and-block-sizes.ts';
 
 export interface PendingBlock {
   readonly partition: Partition;

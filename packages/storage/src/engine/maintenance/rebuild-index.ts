@@ -2,16 +2,15 @@
 
 import { compareVersions, packItems, type TimeWindow, type Version } from '@mendlog/core';
 import { type Block, type Located, liveRecords, versionOf } from '../blocks/block.ts';
-import type { HashedFrames } from '../encoding/frames.ts';
-import { higherKey } from '../index/append-index.ts';
-import { segmentOf } from '../index/digest-tree.ts';
-import type { KeyBucket } from '../index/key-runs.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, hashesOf, sumOfHashes } from '../index/records.ts';
-import type { StoreState } from '../index/store-state.ts';
+import type { HashedFrames } from '../blocks/frames.ts';
+import { higherKey } from '../indexes/append-index.ts';
+import type { KeyBucket } from '../indexes/append-key-runs.ts';
+import { segmentOf } from '../indexes/digest-tree.ts';
+import { findRecord, hashesOf, sumOfHashes } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 import { TABLES, type TableSchema } from '../tables/schema.ts';
-import { indexRun, linkBlock } from '../writes/add-records.ts';
-import { FrameRuns } from '../writes/frame-runs.ts';
+import { FrameRuns, indexRun, linkBlock } from '../writes/record-runs.ts';
 import { markRemoved } from '../writes/remove-records.ts';
 
 /** The time range for a corrupt record whose write time is unknown, so that every read by time includes it. */

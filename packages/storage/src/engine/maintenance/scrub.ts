@@ -2,12 +2,11 @@
 
 import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { type Block, hasPutKey, type Located, liveRecords, versionOf } from '../blocks/block.ts';
-import { addSum, type DigestSum } from '../index/digest-sum.ts';
-import { segmentOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { keyNameOf } from '../index/put-rows.ts';
-import { frameOf, recordsOfSegment } from '../index/records.ts';
-import type { StoreState } from '../index/store-state.ts';
+import { addSum, type DigestSum, segmentOf } from '../indexes/digest-tree.ts';
+import { frameOf, recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import { keyNameOf } from '../indexes/put-index.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 import type { Database } from '../ports/database.ts';
 import { isIntactRow, TABLES, type TableSchema } from '../tables/schema.ts';
 import { recount } from '../writes/recount.ts';

@@ -1,7 +1,7 @@
 /** Decides when the database's free pages are worth copying it to a smaller file. */
 
+import type { EngineSettings } from '../ports/checkpoint-and-block-sizes.ts';
 import type { DatabaseSpace } from '../ports/database.ts';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
 
 type Settings = Pick<EngineSettings, 'checkpointBytes' | 'checkpointMs' | 'shrinkStepBytes'>;
 

@@ -10,6 +10,7 @@
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import type { EngineSettings } from '../ports/checkpoint-and-block-sizes.ts';
 import type {
   Database,
   DatabaseFile,
@@ -18,7 +19,6 @@ import type {
   RowChange,
   StoredRow,
 } from '../ports/database.ts';
-import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.ts';
 import { DatabaseCopy } from './database-copy.ts';
 import { missingBytes, ShrinkPolicy } from './shrink-policy.ts';
 

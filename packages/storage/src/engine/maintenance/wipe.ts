@@ -11,8 +11,8 @@
 import { MendlogError, type WipeProgress } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { segmentName } from '../blocks/segment-files.ts';
-import type { Partition } from '../index/partition.ts';
-import type { StoreState } from '../index/store-state.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { Files } from '../ports/files.ts';
 import type { Checkpointer } from './checkpointer.ts';

@@ -14,10 +14,19 @@ import {
   tooManyRows,
 } from '@mendlog/core';
 import { mayBeWrittenIn } from '../blocks/block.ts';
-import { addSum, type DigestSum, digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
-import { overlapOf, rowsWithin, type SpanRow } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { frameOf, recordsOfSegment } from '../index/records.ts';
+import {
+  addSum,
+  type DigestSum,
+  digestOf,
+  emptySum,
+  overlapOf,
+  rowsWithin,
+  type SpanRow,
+  SUM_BYTES,
+  SUM_RECORDS,
+} from '../indexes/digest-tree.ts';
+import { frameOf, recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 import type { Rows } from '../tables/rows.ts';
 
 export function digestRows(

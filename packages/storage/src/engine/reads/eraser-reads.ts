@@ -11,9 +11,9 @@ import {
   rowIndexOf,
   segmentCounters,
 } from '@mendlog/core';
-import { overlapOf, rowsWithin, type SegmentRow } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { frameOf, recordsOfSegment } from '../index/records.ts';
+import { overlapOf, rowsWithin, type SegmentRow } from '../indexes/digest-tree.ts';
+import { frameOf, recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 import { countersOfRow } from './digest-reads.ts';
 
 interface EraserCache {

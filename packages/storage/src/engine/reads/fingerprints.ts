@@ -2,7 +2,7 @@
 
 import type { FingerprintSource } from '@mendlog/core';
 import { add48, RecentFingerprints, watermarkHash } from '../../formats/fingerprint.ts';
-import type { Partition } from '../index/partition.ts';
+import type { Partition } from '../indexes/partition.ts';
 
 export class RootFingerprints implements FingerprintSource {
   readonly #partitions: () => ReadonlyMap<string, Partition>;

@@ -1,10 +1,10 @@
 /** Reads by key. */
 
 import { type KeyState, PUT_NAMESPACE, type RecordKey, TAG_BYTES } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.ts';
+import { textOfKey } from '../../formats/bytes.ts';
 import { versionOf } from '../blocks/block.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../index/records.ts';
+import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 
 export interface KeyRead {
   readonly state: KeyState;

@@ -15,12 +15,11 @@ import {
   type RecordKey,
   RUN_BITS,
 } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.ts';
-import { lowerBound } from '../../bytes/lower-bound.ts';
-import { higherKey } from '../index/append-index.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord } from '../index/records.ts';
-import type { KeyRun } from '../index/run-cache.ts';
+import { lowerBound, textOfKey } from '../../formats/bytes.ts';
+import { higherKey } from '../indexes/append-index.ts';
+import { findRecord } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { KeyRun } from '../indexes/tombstone-run-cache.ts';
 import { recordKeyOf } from './key-reads.ts';
 
 /** The keys from `from` on for which `includes` holds. */

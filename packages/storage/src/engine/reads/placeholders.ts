@@ -5,11 +5,11 @@
 
 import { decodeFrame, encodeFrame, formatVersion, type Placeholder, type Version } from '@mendlog/core';
 import { hasPutKey, type Located } from '../blocks/block.ts';
-import { packEventTimes } from '../encoding/event-times.ts';
-import { tagAt } from '../encoding/frames.ts';
-import { segmentOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, hashesOf, putKeysOf } from '../index/records.ts';
+import { packEventTimes } from '../blocks/event-times.ts';
+import { tagAt } from '../blocks/frames.ts';
+import { segmentOf } from '../indexes/digest-tree.ts';
+import { findRecord, hashesOf, putKeysOf } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 
 const NO_VALUE = new Uint8Array(0);
 

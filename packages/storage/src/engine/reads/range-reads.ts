@@ -13,12 +13,11 @@ import {
   type VersionRange,
   writeVersion,
 } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.ts';
-import { findInBlock, type Located, positionOf, versionOf } from '../blocks/block.ts';
-import { arrivalAt } from '../blocks/positions.ts';
-import { copyFrame, uninitialized } from '../encoding/frames.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.ts';
+import { viewOf } from '../../formats/bytes.ts';
+import { arrivalAt, findInBlock, type Located, positionOf, versionOf } from '../blocks/block.ts';
+import { copyFrame, uninitialized } from '../blocks/frames.ts';
+import { findRecord, frameOf, hashesOf, recordsWithin } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 
 /** Up to this many records are read one by one, where the encoding allows it. */
 const POINT_RECORDS_MAX = 8;

@@ -19,13 +19,12 @@ import {
 } from '@mendlog/core';
 import { ALL_TIME, isSameDigest, joinTimes, NO_TIME } from '@mendlog/query';
 import { type Block, countersOf, countPlaces, type Located, livePlaces } from '../blocks/block.ts';
-import { unpackEventTimes } from '../encoding/event-times.ts';
-import { joinFrames } from '../encoding/frames.ts';
-import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.ts';
-import { SUM_RECORDS } from '../index/digest-sum.ts';
-import { overlapOf, segmentOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { frameOf, recordsOfSegment } from '../index/records.ts';
+import { unpackEventTimes } from '../blocks/event-times.ts';
+import { joinFrames } from '../blocks/frames.ts';
+import { mayHaveToken, SUMMARY_RULES } from '../blocks/token-filter.ts';
+import { overlapOf, SUM_RECORDS, segmentOf } from '../indexes/digest-tree.ts';
+import { frameOf, recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 import { countersOfRow, digestRows } from './digest-reads.ts';
 import { eventTimesOfLost } from './placeholders.ts';
 

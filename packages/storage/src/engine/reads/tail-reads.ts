@@ -13,13 +13,21 @@ import {
   type TailPage,
   type TailRange,
 } from '@mendlog/core';
-import { type Block, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.ts';
-import { cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.ts';
-import { copyFrames } from '../encoding/frames.ts';
-import { overlapOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, frameOf, markCorrupt } from '../index/records.ts';
-import type { StoreState } from '../index/store-state.ts';
+import {
+  type Block,
+  cursorAt,
+  type Located,
+  liveRecords,
+  ORDINALS,
+  positionOf,
+  positionOfCursor,
+  versionOf,
+} from '../blocks/block.ts';
+import { copyFrames } from '../blocks/frames.ts';
+import { overlapOf } from '../indexes/digest-tree.ts';
+import { findRecord, frameOf, markCorrupt } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 
 interface Arrival {
   readonly partition: Partition;

@@ -2,9 +2,9 @@
 
 import { type IndexRange, rowIndexOf, type StoreUsage, segmentCounters } from '@mendlog/core';
 import { mayBeWrittenIn } from '../blocks/block.ts';
-import { overlapOf, rowsWithin, segmentOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, recordsOfSegment } from '../index/records.ts';
+import { overlapOf, rowsWithin, segmentOf } from '../indexes/digest-tree.ts';
+import { findRecord, recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 import { countersOfRow } from './digest-reads.ts';
 
 /** The most index rows that one call examines. */

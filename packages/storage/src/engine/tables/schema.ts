@@ -6,7 +6,7 @@
  *   contents                         holds small blocks and hinted records, which have checksums of their own
  */
 
-import { RowChecksum } from '../../lmdb/row-checksum.ts';
+import { RowChecksum } from '../../formats/row-checksum.ts';
 import type { StoredRow } from '../ports/database.ts';
 import { NUMBER_KEY_BYTES } from './row-format.ts';
 

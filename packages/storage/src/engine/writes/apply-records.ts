@@ -5,21 +5,24 @@
  */
 
 import {
+  APPEND_KEY_BYTES,
   type ApplyResult,
   compareClaims,
   compareTags,
   compareVersions,
   ERASER_ATTEMPT,
+  itemAt,
   type KeyClaim,
+  keylessVictimOf,
   type RecordSource,
   rangeOfCounters,
+  versionKey,
 } from '@mendlog/core';
-import { type Located, positionOf, type Run } from '../blocks/block.ts';
-import { takePositions } from '../blocks/positions.ts';
-import { type HashedFrames, tagAt } from '../encoding/frames.ts';
-import { segmentOf } from '../index/digest-tree.ts';
-import { keyOfRun } from '../index/key-runs.ts';
-import type { Partition } from '../index/partition.ts';
+import { textOfKey } from '../../formats/bytes.ts';
+import { type Located, positionOf, type Run, takePositions } from '../blocks/block.ts';
+import { type HashedFrames, tagAt } from '../blocks/frames.ts';
+import { keyOfRun } from '../indexes/append-key-runs.ts';
+import { segmentOf } from '../indexes/digest-tree.ts';
 import {
   findRecord,
   frameOf,
@@ -28,12 +31,11 @@ import {
   type RecordHashes,
   recordsOfSegment,
   recordsWithin,
-} from '../index/records.ts';
-import type { StoreState } from '../index/store-state.ts';
+} from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 import type { ApplyCommand, DecodedCommand } from '../journal/commands.ts';
-import { storeRun } from './add-records.ts';
-import { type FrameRun, FrameRuns } from './frame-runs.ts';
-import { hasErasedRecord, removeKeylessVictim } from './keyless-erasers.ts';
+import { type FrameRun, FrameRuns, storeRun } from './record-runs.ts';
 import { recountStale } from './recount.ts';
 import { markRemoved, removeKeys, removeRecords } from './remove-records.ts';
 
@@ -261,4 +263,35 @@ class PartitionWrite {
     if (counter > this.#purgedTo) return false;
     return kind === 'tombstone' || typeof this.#source === 'string' || this.#source.purgedTo < this.#purgedTo;
   }
+}
+
+// Erases records that have no append key. The eraser (the record that erases another) then has its victim's version as
+// its key. A record with an append key needs none of this: its eraser takes over the key, as a later attempt would.
+
+/**
+ * The boundary between append keys that encode a version, which sort before it, and generated keys, which sort after
+ * it.
+ */
+const VERSION_KEYS_END = '\x01';
+
+/** Whether the partition holds the eraser of any record in a run without keys. */
+function hasErasedRecord({ appends }: Partition, { counter, origin, records }: Run): boolean {
+  const [lowest = VERSION_KEYS_END] = appends.rows.keys('', 1);
+  if (lowest >= VERSION_KEYS_END) return false;
+  for (let i = 0; i < records; i++) {
+    const key = textOfKey(versionKey({ counter: counter + i, origin }), 0, APPEND_KEY_BYTES);
+    if (appends.claim(key)?.attempt === ERASER_ATTEMPT) return true;
+  }
+  return false;
+}
+
+/**
+ * Removes the keyless record that an eraser names, if it is stored. Call after storing an eraser, or an eraser's
+ * placeholder.
+ */
+function removeKeylessVictim(partition: Partition, { frames, from }: FrameRun): void {
+  const version = keylessVictimOf(itemAt(frames, from));
+  const victim = version && findRecord(partition, version);
+  // @mutation keyless-victim-kept
+  if (victim?.run.kind === 'plain') markRemoved(partition, [victim]);
 }

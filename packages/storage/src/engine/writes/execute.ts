@@ -1,13 +1,13 @@
 /** Executes a journaled command, for the first time or in a replay. */
 
 import { KEY_BYTES, TAG_BYTES } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.ts';
-import { ORDINALS } from '../blocks/positions.ts';
-import { type HashedFrames, longLived } from '../encoding/frames.ts';
-import { higherKey } from '../index/append-index.ts';
-import { rowName } from '../index/metadata.ts';
-import { findRecord } from '../index/records.ts';
-import type { StoreRow, StoreState } from '../index/store-state.ts';
+import { textOfKey } from '../../formats/bytes.ts';
+import { ORDINALS } from '../blocks/block.ts';
+import { type HashedFrames, longLived } from '../blocks/frames.ts';
+import { higherKey } from '../indexes/append-index.ts';
+import { findRecord } from '../indexes/find-records.ts';
+import { rowName } from '../indexes/metadata.ts';
+import type { StoreRow, StoreState } from '../indexes/store-state.ts';
 import type { Command, CommandGroup, DecodedCommand, StoreCounters } from '../journal/commands.ts';
 import type { Rows } from '../tables/rows.ts';
 import { type Applied, applyRecords } from './apply-records.ts';

@@ -1,9 +1,9 @@
 /** Fences and purges: see Store.fence() and Store.purge(). */
 
 import { segmentCounters } from '@mendlog/core';
-import { overlapOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { recordsOfSegment } from '../index/records.ts';
+import { overlapOf } from '../indexes/digest-tree.ts';
+import { recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
 import { removeRecords } from './remove-records.ts';
 
 /** The cost of skipping a digest segment without tombstones, relative to the cost of purging one. */

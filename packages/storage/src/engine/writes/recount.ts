@@ -3,10 +3,10 @@
  * digests thus agree with a listing of the record hashes, and differ from those of an intact replica.
  */
 
-import { addSum } from '../index/digest-sum.ts';
-import type { Partition } from '../index/partition.ts';
-import { hashesOf, recordsOfSegment, sumOfHashes } from '../index/records.ts';
-import type { StoreState } from '../index/store-state.ts';
+import { addSum } from '../indexes/digest-tree.ts';
+import { hashesOf, recordsOfSegment, sumOfHashes } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 
 /**
  * Recomputes a segment's digest row from its records. Returns false if the row was wrong and no corrupt record explains

@@ -2,11 +2,10 @@
 
 import { compareVersions, rowIndexOf, segmentCounters } from '@mendlog/core';
 import { type Block, hasPutKey, isMostlyDead, type Located, livePlaces, markDead } from '../blocks/block.ts';
-import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
-import { segmentOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { keyNameOf } from '../index/put-rows.ts';
-import { frameOf, hashesOf, putKeysOf, type RecordHashes, sumOfHashes } from '../index/records.ts';
+import { SUM_BYTES, SUM_RECORDS, segmentOf } from '../indexes/digest-tree.ts';
+import { frameOf, hashesOf, putKeysOf, type RecordHashes, sumOfHashes } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import { keyNameOf } from '../indexes/put-index.ts';
 
 /** Removes records, all of one digest segment, together with their keys. */
 export function removeRecords(partition: Partition, records: readonly Located[]): void {

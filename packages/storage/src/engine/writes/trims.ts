@@ -11,13 +11,12 @@ import {
   segmentCounters,
   unpackAppendClaims,
 } from '@mendlog/core';
-import { textOfKey } from '../../bytes/key-text.ts';
+import { textOfKey } from '../../formats/bytes.ts';
 import { hasPutKey } from '../blocks/block.ts';
-import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.ts';
-import { overlapOf } from '../index/digest-tree.ts';
-import type { Partition } from '../index/partition.ts';
-import { findRecord, recordsOfSegment } from '../index/records.ts';
-import type { StoreState } from '../index/store-state.ts';
+import { overlapOf, SUM_BYTES, SUM_RECORDS } from '../indexes/digest-tree.ts';
+import { findRecord, recordsOfSegment } from '../indexes/find-records.ts';
+import type { Partition } from '../indexes/partition.ts';
+import type { StoreState } from '../indexes/store-state.ts';
 import { recountStale } from './recount.ts';
 import { markRemoved, removePutKeys, removeRecords, removeSegment } from './remove-records.ts';
 

@@ -1,0 +1,31 @@
+import { asBuffer } from '@mendlog/transport/as-buffer';
+
+let last: DataView | undefined;
+
+/**
+ * Returns a DataView that starts at `bytes`. LMDB returns the same buffer for all fast reads and only changes
+ * its `length`, so they share one view, which extends past that length. A new view would cost a fifth of a
+ * lookup.
+ */
+export function viewOf(bytes: Uint8Array): DataView {
+  if (last?.buffer !== bytes.buffer || last.byteOffset !== bytes.byteOffset)
+    last = new DataView(bytes.buffer, bytes.byteOffset);
+  return last;
+}
+
+/** Binary search: returns the first position that is not below, or `length` if there is none. */
+export function lowerBound(length: number, isBelow: (place: number) => boolean): number {
+  let low = 0;
+  let high = length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBelow(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Encodes the bytes from `start` to `end` as a string with the same sort order. */
+export function textOfKey(bytes: Uint8Array, start: number, end: number): string {
+  return asBuffer(bytes).toString('latin1', start, end);
+}

@@ -40,10 +40,10 @@ export const GATE = slow(
 
 /** A file belongs to the first shard that matches it. */
 export const SHARDS: Record<string, string[]> = {
-  simulation: ['packages/{sim,core}/test/**'],
+  simulation: ['packages/{sim,core,engine}/test/**'],
   storage: [
     'packages/{storage,merkle,query}/test/**',
-    'packages/node/test/{storage,backup}/**',
+    'packages/transfer/test/offline/**',
     ...system('power-cut', 'full-disk', 'full-disk-compression', 'failed-writes'),
     ...system('data-dir-owner', 'containers', 'full-disk-keys', 'main-thread-flushes'),
   ],

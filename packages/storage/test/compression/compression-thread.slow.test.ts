@@ -55,7 +55,7 @@ test('compression thread: keeps a process alive only while it works', async () =
   using folder = temporaryFolder();
   const source = (path: string) => JSON.stringify(new URL(`../../../${path}.ts`, import.meta.url));
   const script = `const { createNode } = await import(${source('node/src/index')});
-    const { compressionThread } = await import(${source('storage/src/compression/compression-thread')});
+    const { compressionThread } = await import(${source('storage/src/store/compression-thread')});
     const node = await createNode({ dataDir: ${JSON.stringify(folder.path)} });
     const body = 'a line of a log, with some words in it\\n'.repeat(10_000);
     while (compressionThread.finished === 0) await (await fetch(node.url + '/api/ingest/p', { method: 'POST', body })).text();

@@ -6,8 +6,7 @@
 export { preferenceList, rankedMembers } from './cluster/placement.ts';
 export { type Backoff, backoffMs } from './common/backoff.ts';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.ts';
-export { BufferViews } from './common/buffer-views.ts';
-export { compareBytes, concat, equalBytes } from './common/bytes.ts';
+export { BufferViews, compareBytes, concat, equalBytes, mayKeep, noteReceived } from './common/bytes.ts';
 export { chunksOf, groupValues } from './common/collections.ts';
 export { compressionOf } from './common/compressed-file.ts';
 export { cursorPages } from './common/cursor-pages.ts';
@@ -168,7 +167,6 @@ export {
   packRuns,
   viewOrEncodePacked,
 } from './protocol/packed.ts';
-export { mayKeep, noteReceived } from './protocol/received-buffers.ts';
 export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.ts';
 export {
   AppendKeys,
@@ -177,7 +175,6 @@ export {
   newAppendDrafts,
   newAppendKey,
 } from './record/append-keys.ts';
-export { checkCounterJump } from './record/counter-jump.ts';
 export { eachKeyOnce, HELD_KEYS_BYTES_MAX, heldBytesOf, YieldedKeys } from './record/each-key-once.ts';
 export {
   type ErasedRecord,
@@ -258,6 +255,7 @@ export {
   type RecordKey,
 } from './record/record-key.ts';
 export {
+  checkCounterJump,
   compareVersions,
   formatVersion,
   laterVersion,

@@ -14,6 +14,6 @@ export { NodeHealingHistory } from './process/lifecycle/node-history.ts';
 export { type NodeServer, type RunningNode, startNode } from './process/lifecycle/node-lifecycle.ts';
 export type { OpenSideFile } from './process/lifecycle/side-files.ts';
 export { startProofTask } from './process/lifecycle/verified-times-task.ts';
-export { unpackOutcomes } from './protocol/packed-outcomes.ts';
+export { unpackOutcomes } from './protocol/packed-writes.ts';
 export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.ts';
 export { stateKeyOf } from './quorum/key-register.ts';

@@ -4,7 +4,6 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import { WebSocketServer } from 'ws';
-import { PROGRESS_PONG, watchArrivals } from './arrival-progress.ts';
 import type { ConnectionFaults, Refusal } from './connection-faults.ts';
 import { formatGrant, GRANT_HEADER } from './connection-limits.ts';
 import { refusalOfProtocols } from './previous-release.ts';
@@ -12,7 +11,7 @@ import { type ConditionNotice, latestCommon, NODE_HEADER, PEER_PROTOCOLS, PROTOC
 import type { Runtime } from './runtime.ts';
 import { ServedConnections, type ServedConnectionsOptions } from './served-connections.ts';
 import { systemRuntime } from './system-runtime.ts';
-import { messageSocketOf } from './websocket.ts';
+import { messageSocketOf, PROGRESS_PONG, watchArrivals } from './websocket.ts';
 
 export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingMessage> {
   readonly runtime?: Runtime;

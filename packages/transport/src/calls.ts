@@ -2,10 +2,12 @@
  * The RPC proxy of a connection: `connection.call.records.get.query(input)`. The available procedures are a
  * type parameter of the connection. Responses are not validated against that type.
  */
-import { toMendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Cancellation } from './abandonment.ts';
+import { NodeSilence } from './abort-signals.ts';
 import { CreditWindow } from './flow-control.ts';
-import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.ts';
+import type { CallMessage, SubscribeMessage } from './messages.ts';
+import type { PendingCall } from './pending-calls.ts';
 import type { Lane } from './socket.ts';
 
 export interface CallOptions {
@@ -121,4 +123,57 @@ function callsAt(path: string, verbs: Verbs) {
       return members.get(name);
     },
   });
+}
+
+export type OutgoingCall = (Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'>) & {
+  readonly lane?: Lane | undefined;
+  readonly mayAbandon?: boolean | undefined;
+};
+export type Outcome = Pick<PendingCall, 'resolve' | 'reject' | 'onItem'>;
+
+export interface SentCall {
+  /** Cancels the call. Its outcome is never delivered. */
+  cancel(): void;
+  grant(bytes: number): void;
+}
+
+/** Sends a call. If it throws, nothing was sent. The outcome is never delivered synchronously. */
+export type SendCall = (call: OutgoingCall, outcome: Outcome) => SentCall;
+
+/** Like `send`, but an abort rejects the call with CONNECTION_LOST. Throws if already aborted. */
+function sendUntilAborted(
+  send: SendCall,
+  call: OutgoingCall,
+  outcome: Outcome,
+  signal: Cancellation | undefined,
+): SentCall {
+  // Fast path: most calls have no signal.
+  if (signal === undefined) return send(call, outcome);
+  const { path } = call;
+  if (signal.aborted) throw new MendlogError('CONNECTION_LOST', `${path} was aborted before it was sent`);
+  const forget = () => signal.removeEventListener('abort', abort);
+  const { resolve, reject, onItem } = outcome;
+  const sent = send(call, {
+    onItem,
+    resolve(data) {
+      forget();
+      resolve(data);
+    },
+    reject(error) {
+      forget();
+      reject(error);
+    },
+  });
+  const cancel = () => {
+    forget();
+    sent.cancel();
+  };
+  const abort = () => {
+    cancel();
+    const { reason } = signal;
+    const why = reason instanceof NodeSilence ? `${reason.message} during` : 'the caller aborted';
+    reject(new MendlogError('CONNECTION_LOST', `${why} ${path}`));
+  };
+  signal.addEventListener('abort', abort);
+  return { cancel, grant: (bytes) => sent.grant(bytes) };
 }

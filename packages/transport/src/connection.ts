@@ -13,7 +13,8 @@
 
 import type { Duplex } from 'node:stream';
 import { type Backoff, backoffMs, LIMITS, MendlogError } from '@mendlog/core';
-import { callsOver } from './calls.ts';
+import { callsOver, type Outcome, type OutgoingCall, type SendCall, type SentCall } from './calls.ts';
+import { ServerClock } from './deadlines.ts';
 import { Link } from './link/link.ts';
 import {
   decodeResponse,
@@ -22,12 +23,10 @@ import {
   type RequestMessage,
   type ResponseMessage,
 } from './messages.ts';
-import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.ts';
 import { type PendingCall, PendingCalls } from './pending-calls.ts';
 import { CLOCK_ID, CONDITION_ID, DRAINED_CLOSE_CODE, hasLanes, NOTICE_ID } from './protocol.ts';
 import { DEFECT, defectOf } from './redial-rule.ts';
 import type { Timer } from './runtime.ts';
-import { ServerClock } from './server-clock.ts';
 import { SilenceDetector } from './silence-detector.ts';
 import type { Dial, DialEvents, Lane, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
 import { type OpenSocket, SpareSocket } from './spare-socket.ts';

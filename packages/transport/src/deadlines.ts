@@ -1,11 +1,11 @@
 /**
- * Tracks the deadlines of a connection's calls with one timer, set to the earliest deadline.
+ * The deadlines of a connection's calls, and the server's clock by which they count. One timer is set to the earliest.
  *
  * Completed calls are not removed. The timer may fire with nothing due; it then scans the calls in flight and
  * is reset to their earliest deadline. Each call thus costs one comparison, plus a shared scan whenever the
  * oldest deadline passes, at most every few milliseconds.
  */
-import type { Runtime, Timer } from './runtime.ts';
+import type { Clock, Runtime, Timer } from './runtime.ts';
 export interface Due {
   /** When the call times out, on the runtime's monotonic clock. */
   readonly deadlineMs: number;
@@ -57,4 +57,40 @@ export class Deadlines<Call extends Due> {
     }
     if (earliestMs < Number.POSITIVE_INFINITY) this.watch(earliestMs, nowMs);
   };
+}
+
+/**
+ * The number of recent readings kept. The least delayed one is used, so a delayed reading does no harm, and clock drift
+ * since older readings is forgotten.
+ */
+const READINGS_MAX = 3;
+
+/**
+ * A caller's estimate of the server's clock, with which a call says when it was sent. Its deadline then includes the
+ * time in the network, where TCP can hold a request for minutes.
+ *
+ * The clock is the age of the connection at the server, so no two machines need to agree on the time. The handshake is
+ * its first reading, 0, and the server reports more. A reading is older than it says when it arrives, so the estimate
+ * is behind by a one-way trip, and a deadline can only pass early.
+ */
+export class ServerClock {
+  readonly #local: Clock;
+  #offsetsMs: readonly number[] = [];
+  #offsetMs = 0;
+
+  /** Starts the estimate at 0. Construct it as soon as the handshake response has arrived. */
+  constructor(local: Clock) {
+    this.#local = local;
+    this.addReading(0);
+  }
+
+  addReading(serverMs: number): void {
+    this.#offsetsMs = [serverMs - this.#local.now(), ...this.#offsetsMs].slice(0, READINGS_MAX);
+    this.#offsetMs = Math.max(...this.#offsetsMs);
+  }
+
+  /** The server's time at a time of the local monotonic clock. */
+  at(localMs: number): number {
+    return Math.floor(localMs + this.#offsetMs);
+  }
 }

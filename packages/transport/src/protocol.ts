@@ -40,7 +40,7 @@ export const NOTICE_ID = 0;
 /** The message id under which a node sends a ConditionNotice when the health of its disk or its peer links changes. */
 export const CONDITION_ID = -1;
 
-/** A server sends an item with this id to report the age of the connection, in milliseconds (server-clock.ts). */
+/** A server sends an item with this id to report the age of the connection, in milliseconds (deadlines.ts). */
 export const CLOCK_ID = -2;
 
 export interface ConditionNotice {

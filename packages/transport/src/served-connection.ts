@@ -2,7 +2,6 @@ import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/c
 import { Abandonment } from './abandonment.ts';
 import type { FaultReason } from './connection-faults.ts';
 import { type Grant, isWithin } from './connection-limits.ts';
-import { hasMoreValuesThan } from './count-values.ts';
 import { Deadlines } from './deadlines.ts';
 import { Credits } from './flow-control.ts';
 import { Link } from './link/link.ts';
@@ -10,6 +9,7 @@ import {
   type CallMessage,
   decodeRequest,
   encodeResponse,
+  hasMoreValuesThan,
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.ts';

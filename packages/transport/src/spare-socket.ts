@@ -7,11 +7,11 @@
  * report that on the spare.
  */
 import type { MendlogError } from '@mendlog/core';
+import { ServerClock } from './deadlines.ts';
 import { decodeResponse } from './messages.ts';
 import { CONDITION_ID, hasLanes } from './protocol.ts';
 import type { SocketState } from './redial-rule.ts';
 import type { Runtime, Timer } from './runtime.ts';
-import { ServerClock } from './server-clock.ts';
 import type { DialEvents, Handshake, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
 
 export interface OpenSocket {

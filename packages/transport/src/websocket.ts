@@ -3,12 +3,10 @@
 import dns, { type LookupAddress } from 'node:dns';
 import type { IncomingMessage } from 'node:http';
 import type { LookupFunction } from 'node:net';
-import type { Writable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
-import { watchArrivals } from './arrival-progress.ts';
 import { GRANT_HEADER, parseGrant } from './connection-limits.ts';
-import { CorkedWriter } from './corked-writer.ts';
 import { NameLookups, type Resolution } from './name-lookups.ts';
 import { refusalOfProtocols } from './previous-release.ts';
 import { NODE_HEADER, PROTOCOLS } from './protocol.ts';
@@ -201,4 +199,73 @@ function refusalOf(error: Error, url: string): MendlogError | undefined {
   if (!/^(ERR_SSL_|EPROTO)/.test(code)) return undefined;
   const why = `${url} does not support TLS with a cluster secret (${code})`;
   return new MendlogError('UNREACHABLE', why);
+}
+
+const PART_BYTES = 65_536;
+
+/**
+ * Coalesces the messages of one event-loop iteration into one write. The first message corks the underlying
+ * socket, and setImmediate uncorks it once that iteration's input has been processed. Large output is flushed
+ * in parts, so that the receiver can start while the sender continues.
+ *
+ * Corking copies nothing. Joining messages into one WebSocket message would save 0.1 microseconds for
+ * 100-byte messages, but the copy doubles the cost from 10 KB up.
+ */
+export class CorkedWriter {
+  readonly #webSocket: WebSocket;
+  readonly #stream: Writable;
+  #corked = false;
+  #bytes = 0;
+
+  constructor(webSocket: WebSocket, stream: Writable) {
+    this.#webSocket = webSocket;
+    this.#stream = stream;
+  }
+
+  send(bytes: Uint8Array): void {
+    if (!this.#corked) {
+      this.#corked = true;
+      this.#stream.cork();
+      systemRuntime.setImmediate(this.#flush);
+    }
+    this.#webSocket.send(bytes);
+    this.#bytes += bytes.length;
+    if (this.#bytes < PART_BYTES) return;
+    this.#bytes = 0;
+    this.#stream.uncork();
+    this.#stream.cork();
+  }
+
+  readonly #flush = (): void => {
+    this.#corked = false;
+    this.#bytes = 0;
+    this.#stream.uncork();
+  };
+}
+
+const REPORT_MS = 100;
+/** The smallest socket read that counts as progress. Smaller ones are pings, delivery receipts and the like. */
+const READ_BYTES_MIN = 512;
+
+/** The payload of the unsolicited pong (RFC 6455, section 5.5.3) with which a server reports progress. */
+export const PROGRESS_PONG = Buffer.of(1);
+
+/**
+ * Calls back, at most ten times a second, when bytes arrive that complete no message. On a slow network one message can
+ * take seconds and pings wait behind it, so its incoming bytes show that the sender is alive.
+ */
+export function watchArrivals(webSocket: WebSocket, stream: Readable | null, onProgress: () => void): void {
+  let hasMessage = false;
+  let reportedMs = Number.NEGATIVE_INFINITY;
+  webSocket.on('message', () => {
+    hasMessage = true;
+  });
+  // The WebSocket's own listener has parsed these bytes already.
+  stream?.on('data', ({ length }: Buffer) => {
+    if (!hasMessage && length >= READ_BYTES_MIN && systemRuntime.now() - reportedMs >= REPORT_MS) {
+      reportedMs = systemRuntime.now();
+      onProgress();
+    }
+    hasMessage = false;
+  });
 }

@@ -5,9 +5,9 @@ import { soon } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { CorkedWriter } from '../src/corked-writer.ts';
 import { decodeResponse, encodeRequest } from '../src/messages.ts';
 import { PROTOCOLS } from '../src/protocol.ts';
+import { CorkedWriter } from '../src/websocket.ts';
 import { TestServer } from './test-server.ts';
 
 /** Writes as they come to the stream's lowest level. */

@@ -2,8 +2,7 @@
 import * as fc from 'fast-check';
 import { pack } from 'msgpackr';
 import { expect, test, vi } from 'vitest';
-import { hasMoreValuesThan } from '../src/count-values.ts';
-import { encodeRequest } from '../src/messages.ts';
+import { encodeRequest, hasMoreValuesThan } from '../src/messages.ts';
 import { TestServer } from './test-server.ts';
 
 test('memory: values are counted without decoding them', async () => {

@@ -19,3 +19,35 @@ export function concat(...parts: Uint8Array[]): Uint8Array {
   }
   return whole;
 }
+
+/**
+ * Caches a DataView of the last buffer used. A message's groups usually share one buffer, and creating a view
+ * costs more than the reads made through it. The cache keeps that buffer alive.
+ */
+export class BufferViews {
+  #last: { readonly buffer: ArrayBufferLike; readonly view: DataView } | undefined;
+
+  /** Returns a view of the whole buffer behind `bytes`, in which those bytes start at `bytes.byteOffset`. */
+  of({ bytes: { buffer } }: { readonly bytes: Uint8Array }): DataView {
+    if (this.#last?.buffer !== buffer) this.#last = { buffer, view: new DataView(buffer) };
+    return this.#last.view;
+  }
+}
+
+const BYTES_MIN = 64 * 1024;
+/** The share of its buffer that a view must cover, because keeping the view keeps the whole buffer. */
+const SHARE_MIN = 7 / 8;
+
+/**
+ * The buffers that each hold one large message from the network. Nobody reuses one, and its records do not change once
+ * they have their versions, so a store may keep them instead of a copy.
+ */
+const received = new WeakSet<ArrayBufferLike>();
+
+export function noteReceived({ buffer, length }: Uint8Array): void {
+  if (length >= BYTES_MIN && length === buffer.byteLength) received.add(buffer);
+}
+
+export function mayKeep({ buffer, length }: Uint8Array): boolean {
+  return length >= BYTES_MIN && length >= SHARE_MIN * buffer.byteLength && received.has(buffer);
+}

@@ -9,8 +9,8 @@
 
 import { LIMITS } from '../common/limits.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
+import { checkPartitionName } from '../record/partition-name.ts';
 import { type Draft, draftBytes, writeDraft, writeDraftFloor } from '../record/record.ts';
-import { NameTable } from './name-table.ts';
 
 /** The items of one partition: item i ends at `ends[i]` of `bytes`. */
 export interface PackedGroup {
@@ -31,7 +31,6 @@ const PACKED_FORMAT = 1;
 const COUNT_BYTES = 4;
 const LENGTH_BYTES = 4;
 const HEAD_BYTES = 1 + COUNT_BYTES;
-const names = new NameTable();
 
 export function packItems(partition: string, items: readonly Uint8Array[]): PackedGroup {
   const ends = new Uint32Array(items.length);
@@ -303,3 +302,37 @@ class Reader {
       throw new MendlogError('MALFORMED', 'bytes follow the last packed group');
   }
 }
+
+const SLOTS = 8192;
+
+/**
+ * Interns the partition names in messages. A message has hundreds of names, nearly all seen before, so this
+ * avoids allocating, validating and hashing a string for each.
+ *
+ * It is a fixed-size, direct-mapped cache: a new name evicts the one in its slot.
+ */
+export class NameTable {
+  readonly #names = new Array<string>(SLOTS).fill('');
+
+  /** The name in bytes `from` to `to`. Throws BAD_REQUEST if it is invalid. */
+  nameAt(bytes: Uint8Array, from: number, to: number): string {
+    // FNV-1a.
+    let hash = 0x811c9dc5;
+    for (let i = from; i < to; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
+    const slot = (hash ^ (hash >>> 15)) & (SLOTS - 1);
+    const known = this.#names[slot] as string;
+    if (isSame(known, bytes, from, to)) return known;
+    const name = String.fromCharCode(...bytes.subarray(from, to));
+    checkPartitionName(name);
+    this.#names[slot] = name;
+    return name;
+  }
+}
+
+function isSame(name: string, bytes: Uint8Array, from: number, to: number): boolean {
+  if (name.length !== to - from || name === '') return false;
+  for (let i = from; i < to; i++) if (name.charCodeAt(i - from) !== bytes[i]) return false;
+  return true;
+}
+
+const names = new NameTable();

@@ -1,6 +1,6 @@
 /** Coordinates a node's writes and key reads, and combines them to deduplicate retried appends. */
 
-import { BufferViews } from '../common/buffer-views.ts';
+import { BufferViews } from '../common/bytes.ts';
 import { toMendlogError } from '../errors/mendlog-error.ts';
 import type { PackedGroup } from '../protocol/packed.ts';
 import { isSerialPartition } from '../record/partition-name.ts';

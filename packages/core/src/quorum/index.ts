@@ -5,9 +5,11 @@ export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.ts';
 export { canFailOver, isRepeatableWrite } from './can-fail-over.ts';
 export {
   acknowledgementsNeeded,
+  jointSet,
   type Level,
   levelText,
   majorityOf,
+  type ReplicaSet,
   responsesNeeded,
   WRITE_LEVELS,
   type WriteLevel,
@@ -32,7 +34,6 @@ export type { RangeReadResult } from './range-reads/range-read-state.ts';
 export { cutPage, type RangeOutcome } from './range-reads/range-task.ts';
 export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.ts';
 export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.ts';
-export { jointSet, type ReplicaSet } from './replica-set.ts';
 export {
   type AppendBudget,
   type AppendSend,

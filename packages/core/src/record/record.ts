@@ -15,7 +15,7 @@
  * look like a permanent divergence. Decoders reject unknown flags rather than drop their data.
  */
 
-import { BufferViews } from '../common/buffer-views.ts';
+import { BufferViews } from '../common/bytes.ts';
 import { LIMITS } from '../common/limits.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
 import {

@@ -7,6 +7,8 @@
  * In memory and as text an origin is 13 digits of Crockford's base 32, whose alphabet
  * ascends in ASCII: comparing two origins as strings compares the numbers.
  */
+
+import { LIMITS } from '../common/limits.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
 
 export interface Version {
@@ -158,4 +160,10 @@ function originOf(high: number, low: number): string {
   const origin = originFromBits((BigInt(high) << 32n) | BigInt(low));
   remember(origin, high, low);
   return origin;
+}
+
+/** Throws CLOCK_JUMP if the counter is implausibly far ahead of the head: one bad value must not use up all counters. */
+export function checkCounterJump(head: number, counter: number): void {
+  if (counter > head + LIMITS.counterJumpMax)
+    throw new MendlogError('CLOCK_JUMP', `counter ${counter} is too far ahead of ${head}`);
 }

@@ -12,8 +12,7 @@ import {
 } from '../../src/cluster/membership/plan-move.ts';
 import { preferenceList, rankedMembers } from '../../src/cluster/placement.ts';
 import type { Membership } from '../../src/ports/stored/membership.ts';
-import { majorityOf } from '../../src/quorum/consistency-levels.ts';
-import { jointSet, quorumOf } from '../../src/quorum/replica-set.ts';
+import { jointSet, majorityOf, quorumOf } from '../../src/quorum/consistency-levels.ts';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 const PARTITIONS = Array.from({ length: 3000 }, (_, i) => `p${i}`);

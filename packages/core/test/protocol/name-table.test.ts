@@ -1,7 +1,7 @@
 // The cache that decodes partition names in messages: it always returns the name that the bytes spell, whatever it
 // has decoded before.
 import { expect, test } from 'vitest';
-import { NameTable } from '../../src/protocol/name-table.ts';
+import { NameTable } from '../../src/protocol/packed.ts';
 
 test('name table: names match their bytes, even with far more names than slots', () => {
   const table = new NameTable();

@@ -1,7 +1,7 @@
 // The write coordinator on messages that carry several groups of writes. Each group is a view into the message's
 // buffer, and is validated and versioned separately.
 import { expect, test } from 'vitest';
-import { BufferViews } from '../../src/common/buffer-views.ts';
+import { BufferViews } from '../../src/common/bytes.ts';
 import { decodePacked, encodeDrafts, encodePacked } from '../../src/protocol/packed.ts';
 import { checkDrafts } from '../../src/quorum/writes/write-request.ts';
 import { draftOf } from '../../src/record/record.ts';

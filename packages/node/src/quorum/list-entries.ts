@@ -14,7 +14,7 @@ import {
   type RecordKey,
 } from '@mendlog/core';
 import { isRepairRefused } from '@mendlog/core/quorum';
-import { KEYS_BYTES_MAX } from '../protocol/packed-outcomes.ts';
+import { KEYS_BYTES_MAX } from '../protocol/packed-writes.ts';
 import type { EntriesPage, EntriesRange, RequestedLevel } from '../protocol/record-service.ts';
 import type { RequestCaller } from '../protocol/request-caller.ts';
 import type { NodeCoordinator } from './node-coordinator.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { decodeScheduler } from '../../src/api/http/decode-scheduler.ts';
 import { plainEvents } from '../../src/extensions/ingest/plain-events.ts';
 import { storeEvents } from '../../src/extensions/ingest/store-events.ts';
-import { unpackOutcomes } from '../../src/protocol/packed-outcomes.ts';
+import { unpackOutcomes } from '../../src/protocol/packed-writes.ts';
 import { LOCAL_CALLER } from '../../src/protocol/request-caller.ts';
 import { GroupWriter, SENDS_MAX } from '../../src/quorum/group-writer.ts';
 

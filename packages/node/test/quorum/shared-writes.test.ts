@@ -1,7 +1,7 @@
 import { LIMITS, packItems } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { LOCAL_CALLER } from '../../src/protocol/request-caller.ts';
-import { sharingCalls } from '../../src/quorum/shared-writes.ts';
+import { sharingCalls } from '../../src/quorum/route-writes.ts';
 
 test('shared writes: only alike writes to one node share a call, and each gets its own outcome', async () => {
   const calls: string[] = [];

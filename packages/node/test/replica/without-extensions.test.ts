@@ -24,8 +24,13 @@ import { peer } from '../../src/protocol/peer-procedures.ts';
 import { LOCAL_CALLER } from '../../src/protocol/request-caller.ts';
 import { GroupWriter } from '../../src/quorum/group-writer.ts';
 import { peerHandlers } from '../../src/replica/peer-handlers/all-handlers.ts';
-import type { Replica } from '../../src/replica/replica-lifecycle.ts';
-import { drainWrites, joinCluster, stopReplica, syncMetadata } from '../../src/replica/replica-lifecycle.ts';
+import {
+  drainWrites,
+  joinCluster,
+  type Replica,
+  stopReplica,
+  syncMetadata,
+} from '../../src/replica/replica-lifecycle.ts';
 
 const API = {
   declarations: declarationsOf({ peer }),

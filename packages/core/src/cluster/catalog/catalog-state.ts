@@ -22,9 +22,14 @@ import type {
   PartitionOptions,
   ProposedEntry,
 } from '../../ports/stored/catalog.ts';
-import { checkCounterJump } from '../../record/counter-jump.ts';
 import { placedAs } from '../../record/partition-name.ts';
-import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../../record/version.ts';
+import {
+  checkCounterJump,
+  compareVersions,
+  ORIGIN_HIGHEST,
+  VERSION_LOWEST,
+  type Version,
+} from '../../record/version.ts';
 import { catalogEntryText, mergeEntries } from './catalog-entry.ts';
 
 export interface CatalogStatePorts {

@@ -3,8 +3,7 @@
  * depends on the conditions that the replicas report, so processes that reach the same nodes agree. Agreement is not
  * required: several coordinators at once are safe, and only slower.
  */
-import { majorityOf } from '../../quorum/consistency-levels.ts';
-import type { ReplicaSet } from '../../quorum/replica-set.ts';
+import { majorityOf, type ReplicaSet } from '../../quorum/consistency-levels.ts';
 import { type Blame, isAtFault } from './link-blame.ts';
 import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.ts';
 

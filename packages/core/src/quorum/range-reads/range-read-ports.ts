@@ -4,8 +4,8 @@
  */
 
 import type { PackedGroup } from '../../protocol/packed.ts';
+import type { ReplicaSet } from '../consistency-levels.ts';
 import type { ReplicaPorts } from '../replica-selection.ts';
-import type { ReplicaSet } from '../replica-set.ts';
 import type { RangeRequest } from './range-messages.ts';
 
 export interface RangeQuery {

@@ -26,12 +26,11 @@ import { itemsOf, type PackedGroup } from '../../protocol/packed.ts';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.ts';
 import { APPEND_NAMESPACE } from '../../record/record-key.ts';
 import type { Version } from '../../record/version.ts';
-import { acknowledgementsNeeded, type Level, majorityOf } from '../consistency-levels.ts';
+import { acknowledgementsNeeded, type Level, majorityOf, type ReplicaSet } from '../consistency-levels.ts';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
 import type { KeyQuery } from '../key-reads/key-read-ports.ts';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
 import type { TrimmedAppend } from '../key-reads/key-winner.ts';
-import type { ReplicaSet } from '../replica-set.ts';
 import type { WriteRequest } from './write-queue.ts';
 import { refusedWrite, type WriteOutcome } from './write-request.ts';
 

@@ -3,7 +3,7 @@
  * the first counter round to the last replica response. write-coordinator.ts describes its stages.
  */
 
-import { BufferViews } from '../../common/buffer-views.ts';
+import { BufferViews } from '../../common/bytes.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { HintBatch } from '../../ports/store.ts';
 import { itemStart, type PackedGroup } from '../../protocol/packed.ts';

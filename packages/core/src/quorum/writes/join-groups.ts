@@ -3,7 +3,7 @@
  * there are thousands. Every group would cost its own entry in messages, journals and hints.
  */
 
-import { BufferViews } from '../../common/buffer-views.ts';
+import { BufferViews } from '../../common/bytes.ts';
 import { LIMITS } from '../../common/limits.ts';
 import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.ts';
 import { draftFloor } from '../../record/record.ts';

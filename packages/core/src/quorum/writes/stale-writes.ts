@@ -6,8 +6,7 @@
 import type { ErrorCode } from '../../errors/codes-and-http-statuses.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { Commit } from './commit.ts';
-import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.ts';
-import { countResponse } from './write-outcomes.ts';
+import { type Cohort, countResponse, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.ts';
 
 /** A replica's trim watermark or fence: it rejects writes to the partition at or below `upTo` with this code. */
 export interface RefusingMark {

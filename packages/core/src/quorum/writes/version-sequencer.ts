@@ -35,8 +35,7 @@ import {
   canUseFastPath,
   FastPathWrite,
 } from './fast-path-write.ts';
-import { type Cohort, cohortsOf, partitionsOf, refuseWrite } from './group-commit.ts';
-import { responseOf } from './write-outcomes.ts';
+import { type Cohort, cohortsOf, partitionsOf, refuseWrite, responseOf } from './group-commit.ts';
 import { placeAgain } from './write-placement.ts';
 import type { WritePorts } from './write-ports.ts';
 

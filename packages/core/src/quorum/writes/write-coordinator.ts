@@ -23,7 +23,7 @@
  * as sent. A commit that overlaps no other may skip the round: see fast-path-write.ts.
  */
 
-import { BufferViews } from '../../common/buffer-views.ts';
+import { BufferViews } from '../../common/bytes.ts';
 import { LIMITS } from '../../common/limits.ts';
 import { assert } from '../../errors/assert.ts';
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
@@ -35,11 +35,20 @@ import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.ts';
 import { hintsFor } from './commit-hints.ts';
 import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.ts';
 import type { FastPathWrite } from './fast-path-write.ts';
-import { type Cohort, cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.ts';
+import {
+  type Cohort,
+  cohortsOf,
+  countResponse,
+  type PendingWrite,
+  partitionsOf,
+  responseOf,
+  settleCohort,
+  splitCohort,
+  withdrawAcknowledgement,
+} from './group-commit.ts';
 import { ReplicaBacklogs } from './replica-backlogs.ts';
 import { countTooLate, type RefusingMark } from './stale-writes.ts';
 import { VersionSequencer } from './version-sequencer.ts';
-import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.ts';
 import { placeAgain } from './write-placement.ts';
 import type { WritePorts } from './write-ports.ts';
 import { WriteQueue, type WriteRequest } from './write-queue.ts';

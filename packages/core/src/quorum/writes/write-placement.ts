@@ -23,7 +23,7 @@ export function placementOf(
     replicas,
     needed,
     // During a membership change, a write needs an acknowledgement from both the old and the new replicas
-    // (replica-set.ts). The hints of one node cannot count for both.
+    // (see ReplicaSet). The hints of one node cannot count for both.
     isCarried: level === 'ANY' && replicas.sizes === undefined && !replicas.includes(ports.self),
     // A write that a majority does not acknowledge has no real-time order guarantee, so it needs no counter round.
     inRealTime: order === 'real-time' && level !== 'ANY' && needed >= majorityOf(replicas),

@@ -5,8 +5,8 @@
 
 import type { ApplyResult, HintBatch } from '../../ports/store.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
+import type { ReplicaSet } from '../consistency-levels.ts';
 import type { ReplicaPorts } from '../replica-selection.ts';
-import type { ReplicaSet } from '../replica-set.ts';
 import type { HeadsRequest } from './counter-round.ts';
 
 export interface WritePorts extends ReplicaPorts {

@@ -4,7 +4,7 @@
  */
 
 import { BoundedQueue, tooMany } from '../../common/bounded-queue.ts';
-import { BufferViews } from '../../common/buffer-views.ts';
+import { BufferViews } from '../../common/bytes.ts';
 import { LIMITS } from '../../common/limits.ts';
 import { assert } from '../../errors/assert.ts';
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';

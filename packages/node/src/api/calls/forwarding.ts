@@ -8,8 +8,14 @@ import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.
 import { rerouted } from '../../quorum/reroute.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
 import type { Nodes } from './cluster-nodes.ts';
-import type { CallTable, HandlersOf } from './handler-table.ts';
-import { entryOf, type NamedCall, type SomeHandlers, withDerivedHandlers } from './handler-table.ts';
+import {
+  type CallTable,
+  entryOf,
+  type HandlersOf,
+  type NamedCall,
+  type SomeHandlers,
+  withDerivedHandlers,
+} from './handler-table.ts';
 import type { ReplicaCalls } from './replica-calls.ts';
 
 /** Returns the partition whose coordinator receives a call. */

@@ -20,7 +20,7 @@ import {
 } from '@mendlog/core';
 import { cutPage } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
-import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.ts';
+import { KEYS_BYTES_MAX } from '../../protocol/packed-writes.ts';
 import type { LastRecords, LastRecordsRequest, Uses } from '../../replica/extension-host.ts';
 
 interface Pin {

@@ -24,7 +24,7 @@ import {
 } from '@mendlog/core';
 import type { KeyOutcome, KeyQuery, WriteOrder, WriteOutcome } from '@mendlog/core/quorum';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.ts';
+import { KEYS_BYTES_MAX } from '../../protocol/packed-writes.ts';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { RegisterStore } from '../../quorum/key-register.ts';

@@ -13,7 +13,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.ts';
 import type { Nodes } from '../../api/calls/cluster-nodes.ts';
 import type { ReplicaCalls } from '../../api/calls/replica-calls.ts';
-import { unpackKeyOutcomes } from '../../protocol/packed-outcomes.ts';
+import { unpackKeyOutcomes } from '../../protocol/packed-writes.ts';
 import type { RecordService, RequestedLevel } from '../../protocol/record-service.ts';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
 import { splitByNode } from '../../quorum/split-by-node.ts';

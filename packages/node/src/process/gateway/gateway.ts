@@ -52,8 +52,7 @@ import {
   type ServerOptions,
 } from '../../settings/server-settings.ts';
 import { checkedOption } from '../../settings/setting.ts';
-import type { NodeCalls } from '../all-calls.ts';
-import { createApiServer } from '../all-calls.ts';
+import { createApiServer, type NodeCalls } from '../all-calls.ts';
 import { authorizedHandlers, gatewayHandlers } from '../all-handlers.ts';
 import { checkSection, HTTP_TIMEOUTS, type OptionRule } from '../config/check-node-options.ts';
 import { binaryCalls as extensionBinaryCalls, recordsWithIngest } from '../extensions.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Acknowledgement } from '../heartbeat-messages.ts';
-import type { PackedOutcomes } from '../packed-outcomes.ts';
+import type { PackedOutcomes } from '../packed-writes.ts';
 import { mutation, query } from '../peer-call.ts';
 import { BatchWriteInput, Bytes } from '../schemas.ts';
 import {

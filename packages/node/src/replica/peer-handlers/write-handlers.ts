@@ -3,8 +3,7 @@
 import { type ApplyResult, decodePacked } from '@mendlog/core';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { Acknowledgement } from '../../protocol/heartbeat-messages.ts';
-import { packOutcomes } from '../../protocol/packed-outcomes.ts';
-import { groupsOfWrite } from '../../protocol/packed-writes.ts';
+import { groupsOfWrite, packOutcomes } from '../../protocol/packed-writes.ts';
 import type { writeCalls } from '../../protocol/peer-calls/write-calls.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { Replica } from '../replica-lifecycle.ts';

@@ -4,8 +4,7 @@ import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
 import { unpackConditionalWrites } from '../../../protocol/conditional-writes.ts';
 import type { Handlers } from '../../../protocol/handler-types.ts';
-import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.ts';
-import { groupsOfWrite } from '../../../protocol/packed-writes.ts';
+import { groupsOfWrite, packKeyOutcomes, packOutcomes } from '../../../protocol/packed-writes.ts';
 import type { ReadOutcome, RecordService } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import { tailItems } from '../../../replica/tails/tail-nodes.ts';

@@ -1,13 +1,12 @@
 /** Packed record batches, sent by the Mendlog client and gateways over a binary connection. */
 
-import type { ErrorShape } from '@mendlog/core';
-import { LIMITS, type Version } from '@mendlog/core';
+import { type ErrorShape, LIMITS, type Version } from '@mendlog/core';
 import type { SerialOutcome } from '@mendlog/core/extensions';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.ts';
 import { ConditionalWritesInput } from '../../../protocol/conditional-writes.ts';
-import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.ts';
+import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-writes.ts';
 import type { KeyedResult } from '../../../protocol/record-service.ts';
 import {
   AnyLevel,

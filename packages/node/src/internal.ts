@@ -6,7 +6,6 @@ export type { Lineage } from '@mendlog/core';
 export { binaryEndpoint } from './api/http/binary-dispatch.ts';
 export { type GuardedRequest, RequestGuard } from './api/http/request-guard.ts';
 export type { ConditionPeers } from './extensions/conditional-writes/peer-calls.ts';
-export { coordinatorAmong } from './peers/choose-coordinator.ts';
 export type { CatalogChangeObserver, ReplicationObserver } from './ports/observer.ts';
 export { API } from './process/all-calls.ts';
 export type { NodeHandlers } from './process/all-handlers.ts';

@@ -14,8 +14,8 @@ export {
   WRITE_LEVELS,
   type WriteLevel,
 } from './consistency-levels.ts';
-export { Coordinator } from './coordinator.ts';
 export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.ts';
+export { KeyReadCoordinator } from './key-reads/key-read-coordinator.ts';
 export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.ts';
 export { failureOf } from './key-reads/key-read-queue.ts';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.ts';
@@ -34,6 +34,7 @@ export type { RangeReadResult } from './range-reads/range-read-state.ts';
 export { cutPage, type RangeOutcome } from './range-reads/range-task.ts';
 export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.ts';
 export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.ts';
+export { AppendDeduplication } from './writes/append-deduplication.ts';
 export {
   type AppendBudget,
   type AppendSend,
@@ -50,6 +51,7 @@ export { NO_VOTE } from './writes/counter-round.ts';
 export { headInRefusal } from './writes/head-limit.ts';
 export { type RetryPolicy, sendWithRetries } from './writes/send-with-retries.ts';
 export { isOutOfTurn, TURN_MAX } from './writes/turns.ts';
+export { WriteCoordinator } from './writes/write-coordinator.ts';
 export type { WritePorts } from './writes/write-ports.ts';
 export { tooFewReplicas } from './writes/write-queue.ts';
 export { WriteQuorum } from './writes/write-quorum.ts';

@@ -3,24 +3,13 @@ import { MendlogError } from '@mendlog/core';
 import type { Peers } from './peers.ts';
 import type { Placement } from './placement.ts';
 
-/**
- * Returns the first healthy replica in order of preference, which may be this node, or undefined if none is alive.
- * Clients rank replicas in the same order.
- */
-export function coordinatorAmong(
-  peers: Pick<Peers, 'fitness'>,
-  replicas: readonly string[],
-): string | undefined {
-  return peers.fitness.coordinatorAmong(replicas);
-}
-
 /** Returns the partition's coordinator. Throws UNAVAILABLE if no replica is alive. */
 export function coordinatorOf(
   { peers, placement }: { readonly peers: Peers; readonly placement: Placement },
   partition: string,
 ): string {
   const replicas = placement.replicaSet(partition);
-  const coordinator = coordinatorAmong(peers, replicas);
+  const coordinator = peers.fitness.coordinatorAmong(replicas);
   if (coordinator !== undefined) return coordinator;
   throw new MendlogError('UNAVAILABLE', `no replica of ${partition} can be reached: nothing was written`, {
     details: { missing: replicas },

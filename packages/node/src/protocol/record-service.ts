@@ -7,6 +7,7 @@ import type {
   KeyQuery,
   Level,
   RangeOutcome,
+  WriteLevel,
   WriteOptions,
   WriteOutcome,
 } from '@mendlog/core/quorum';
@@ -127,3 +128,9 @@ export interface RecordService {
   /** The settings by which a subscriber's filter reads the partition's lines. */
   readingOptions(partition: string): Promise<ReadingOptions>;
 }
+
+/** The level of a request: its own, else its partition's, else the node's default. */
+export type LevelOf = <Requested extends WriteLevel>(
+  partition: string,
+  level: Requested | undefined,
+) => Requested | Level;

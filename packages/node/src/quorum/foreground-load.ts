@@ -1,17 +1,21 @@
+import type { KeyReadCoordinator, WriteCoordinator } from '@mendlog/core/quorum';
+
 /**
  * Tells background work how busy this node is with client requests, so that it can yield. Background work is set up
- * before the coordinator exists, so it gets this object, and `follow` attaches the coordinator later.
+ * before the coordinators exist, so it gets this object, and `follow` attaches them later.
  */
 export class ForegroundLoad {
-  #source = { isBusy: false, isIdle: true };
+  #writes = { isOverloaded: false, isIdle: true };
+  #reads = { isOverloaded: false };
 
-  follow(coordinator: { readonly isBusy: boolean; readonly isIdle: boolean }): void {
-    this.#source = coordinator;
+  follow(writes: WriteCoordinator, reads: KeyReadCoordinator): void {
+    this.#writes = writes;
+    this.#reads = reads;
   }
 
   /** Requests arrive faster than they complete. */
-  readonly isBusy = (): boolean => this.#source.isBusy;
+  readonly isBusy = (): boolean => this.#writes.isOverloaded || this.#reads.isOverloaded;
 
   /** No write is queued or in flight. */
-  readonly isIdle = (): boolean => this.#source.isIdle;
+  readonly isIdle = (): boolean => this.#writes.isIdle;
 }

@@ -17,7 +17,7 @@ import { isRepairRefused } from '@mendlog/core/quorum';
 import { KEYS_BYTES_MAX } from '../protocol/packed-writes.ts';
 import type { EntriesPage, EntriesRange, RequestedLevel } from '../protocol/record-service.ts';
 import type { RequestCaller } from '../protocol/request-caller.ts';
-import type { NodeCoordinator } from './node-coordinator.ts';
+import type { KeyReads } from './key-reads.ts';
 import type { PartitionSurvey } from './partition-survey.ts';
 
 interface EntriesRequest {
@@ -28,7 +28,7 @@ interface EntriesRequest {
 
 interface ListingParts {
   readonly survey: PartitionSurvey;
-  readonly coordinator: NodeCoordinator;
+  readonly keyReads: KeyReads;
 }
 
 /** The largest page that is first read without a scan, whose fixed cost would show if no key is deleted. */
@@ -51,7 +51,7 @@ export async function listEntries(
 }
 
 async function readPage(
-  { survey, coordinator }: ListingParts,
+  { survey, keyReads }: ListingParts,
   partition: string,
   { range, level, caller, scans }: EntriesRequest & { readonly scans: boolean },
 ): Promise<EntriesPage> {
@@ -62,10 +62,10 @@ async function readPage(
   if (keys.length === 0) return { frames: [], ...rest };
   const queries = keys.map((key) => ({ partition, key }));
   const how = { caller, bytesMax: KEYS_BYTES_MAX };
-  let outcomes = await coordinator.readKeys(queries, level, how);
+  let outcomes = await keyReads.read(queries, level, how);
   // Like a scan, a listing does without the repairs that disks refuse.
   if (outcomes.some((outcome) => !outcome.ok && isRepairRefused(outcome.error)))
-    outcomes = await coordinator.readKeys(queries, level, { ...how, repair: 'off' });
+    outcomes = await keyReads.read(queries, level, { ...how, repair: 'off' });
   const frames: Uint8Array[] = [];
   let [read, bytes] = [0, 0];
   for (const outcome of outcomes) {

@@ -19,7 +19,7 @@ import {
 import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.ts';
 import type { RequestCaller } from '../protocol/request-caller.ts';
 import type { PartitionSurvey } from './partition-survey.ts';
-import type { RangeCoordinator } from './range-coordinator.ts';
+import type { RangeReads } from './range-reads.ts';
 import { clipped } from './time-ranges.ts';
 
 const READ_RECORDS = 1000;
@@ -38,7 +38,7 @@ interface TimedScan {
 }
 
 interface ScanTimeParts {
-  readonly ranges: Pick<RangeCoordinator, 'read'>;
+  readonly ranges: Pick<RangeReads, 'read'>;
   readonly survey: Pick<PartitionSurvey, 'timeRanges'>;
 }
 

@@ -18,29 +18,30 @@ import type { Placement } from '../peers/placement.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
 import type { ReplicationObserver } from '../ports/observer.ts';
 import type { CallsOf } from '../protocol/handler-types.ts';
-import type { RecordService } from '../protocol/record-service.ts';
+import type { LevelOf, RecordService } from '../protocol/record-service.ts';
 import type { RequestCaller } from '../protocol/request-caller.ts';
 import type { LostRun } from '../quorum/find-lost.ts';
 import type { ForegroundLoad } from '../quorum/foreground-load.ts';
-import type { NodeCoordinator } from '../quorum/node-coordinator.ts';
+import type { KeyReads } from '../quorum/key-reads.ts';
 import type { PartitionSurvey } from '../quorum/partition-survey.ts';
-import type { RangeCoordinator } from '../quorum/range-coordinator.ts';
+import type { QuorumWrites } from '../quorum/quorum-writes.ts';
+import type { RangeReads } from '../quorum/range-reads.ts';
 import type { AntiEntropy } from '../repair/anti-entropy/anti-entropy.ts';
 import type { PurgeLimit, TombstonePurger } from '../repair/anti-entropy/tombstone-purger.ts';
+import type { HealingPacer } from '../repair/copying/healing-pacer.ts';
 import type { HintedHandoff } from '../repair/hints/hinted-handoff.ts';
 import type { HealingRecorder } from '../repair/history/healing-recorder.ts';
 import type { LossRecorder } from '../repair/loss/loss-recorder.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
 import type { Verifier } from '../repair/verification/verifier.ts';
 import type { RequestSettings } from '../settings/node-settings.ts';
-import type { ClusterParts } from './assembly/cluster-parts.ts';
 
-export interface ExtensionHost<Calls extends PeerCalls = PeerCalls> {
-  readonly process: ProcessAccess;
-  readonly local: LocalAccess;
-  readonly cluster: ClusterAccess<Calls>;
-  readonly quorum: QuorumAccess;
-  readonly repair: RepairAccess;
+export interface ExtensionHost<Calls extends PeerCalls = PeerCalls>
+  extends ProcessAccess,
+    LocalAccess,
+    ClusterAccess<Calls>,
+    QuorumAccess,
+    RepairAccess {
   readonly hooks: ReplicaHooks;
 }
 
@@ -48,12 +49,10 @@ export interface ExtensionHost<Calls extends PeerCalls = PeerCalls> {
 export type HostWith<Calls> = ExtensionHost<PeerCalls & CallsOf<{ peer: Calls }>>;
 
 /** The connections to the peers, as an extension with peer calls of its own sees them. */
-export type PeersWith<Calls> = HostWith<Calls>['cluster']['peers'];
+export type PeersWith<Calls> = HostWith<Calls>['peers'];
 
 /** Names the parts of the host that a component of an extension takes, as in `Uses<'runtime' | 'store'>`. */
-export type Uses<Name extends keyof HostParts> = Pick<HostParts, Name>;
-
-type HostParts = ProcessAccess & LocalAccess & ClusterAccess<PeerCalls> & QuorumAccess & RepairAccess;
+export type Uses<Name extends keyof ExtensionHost> = Pick<ExtensionHost, Name>;
 
 /** The process: its clock and timers, its outputs and its settings. */
 interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeoutMs' | 'writeTimeoutMs'> {
@@ -85,13 +84,14 @@ interface ClusterAccess<Calls extends PeerCalls> {
   readonly changes: PartitionChanges;
 }
 
-/** Replicated reads and writes. `records` routes a write to its partition's coordinator, and `coordinator` does not. */
+/** Replicated reads and writes. `records` routes a write to its partition's coordinator, and `quorumWrites` does not. */
 interface QuorumAccess {
   readonly records: RecordService;
-  readonly coordinator: Pick<NodeCoordinator, 'write' | 'readKeys'>;
-  readonly ranges: Pick<RangeCoordinator, 'read'>;
+  readonly quorumWrites: Pick<QuorumWrites, 'write'>;
+  readonly keyReads: Pick<KeyReads, 'read'>;
+  readonly ranges: Pick<RangeReads, 'read'>;
   readonly survey: PartitionSurvey;
-  readonly levelOf: ClusterParts['levelOf'];
+  readonly levelOf: LevelOf;
   /** Stores records under their own versions on a majority, except those that are trimmed or fenced. */
   readonly loadFrames: (partition: string, frames: readonly Uint8Array[]) => Promise<Loaded>;
   /** Finds the records at the start of a range of which no live replica has an intact copy. */
@@ -102,6 +102,7 @@ interface QuorumAccess {
 export interface RepairAccess {
   readonly antiEntropy: Pick<AntiEntropy, 'compareNow' | 'repairSoon' | 'isPaused' | 'isCopying'>;
   readonly hints: Pick<HintedHandoff, 'targets' | 'hasPayloads'>;
+  readonly pacer: Pick<HealingPacer, 'noteCall'>;
   readonly verifier: Pick<Verifier, 'verify'>;
   readonly purger: Pick<TombstonePurger, 'prove'>;
   readonly losses: Pick<LossRecorder, 'list' | 'add'>;

@@ -15,23 +15,23 @@ import {
   type VersionRange,
   withoutErasers,
 } from '@mendlog/core';
-import { type ExpirySources, expiryOf } from '@mendlog/core/extensions';
-import type { WriteOptions } from '@mendlog/core/quorum';
+import { type ExpirySources, expiryOf, holdsBallots } from '@mendlog/core/extensions';
+import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.ts';
 import type { FoundingZones } from '../cluster/moves/founding-zones.ts';
-import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.ts';
+import { coordinatorOf } from '../peers/choose-coordinator.ts';
 import { KEYS_BYTES_MAX, packWrite, unpackOutcomes } from '../protocol/packed-writes.ts';
 import type { ReadOutcome, RecordService } from '../protocol/record-service.ts';
-import { LOCAL_CALLER } from '../protocol/request-caller.ts';
+import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.ts';
+import type { KeyReads } from '../quorum/key-reads.ts';
 import { listEntries } from '../quorum/list-entries.ts';
-import type { NodeCoordinator } from '../quorum/node-coordinator.ts';
 import type { PartitionSurvey } from '../quorum/partition-survey.ts';
-import type { RangeCoordinator } from '../quorum/range-coordinator.ts';
+import type { QuorumWrites } from '../quorum/quorum-writes.ts';
+import type { RangeReads } from '../quorum/range-reads.ts';
 import { forwardedWrite, routeWrites, sharingCalls } from '../quorum/route-writes.ts';
 import { scanTime } from '../quorum/scan-time.ts';
 import { scanVisible } from '../quorum/scan-visible.ts';
 import type { SerialPartitions } from './extension-host.ts';
-import { writeHere } from './serial-partitions.ts';
 import { createTails, type Tails, type TailsOptions } from './tails/tails.ts';
 
 export interface NodeRecordsOptions extends TailsOptions {
@@ -39,11 +39,21 @@ export interface NodeRecordsOptions extends TailsOptions {
   readonly foundingZones: Pick<FoundingZones, 'whenApplied'>;
   readonly catalog: Catalog;
   readonly clocks: TailsOptions['clocks'] & ExpirySources['clocks'];
-  readonly coordinator: NodeCoordinator;
+  readonly quorumWrites: QuorumWrites;
+  readonly keyReads: KeyReads;
   readonly serial: () => SerialPartitions;
-  readonly ranges: RangeCoordinator;
+  readonly ranges: RangeReads;
   readonly survey: PartitionSurvey;
   readonly appendOnce: RecordService['appendOnce'];
+}
+
+export interface NodeRecords extends RecordService, Tails {
+  /** Coordinates a write on this node, which hands the groups of serial partitions to their owner. Never rejects. */
+  coordinate(
+    groups: readonly PackedGroup[],
+    how: WriteOptions,
+    caller: RequestCaller,
+  ): Promise<WriteOutcome[]>;
 }
 
 /**
@@ -52,14 +62,27 @@ export interface NodeRecordsOptions extends TailsOptions {
  */
 const SAME_COUNTER_MAX = 64;
 
-export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails {
-  const { peers, catalog, coordinator, ranges, survey, foundingZones } = options;
+export function nodeRecords(options: NodeRecordsOptions): NodeRecords {
+  const { peers, catalog, quorumWrites, keyReads, ranges, survey, foundingZones } = options;
+  const coordinate: NodeRecords['coordinate'] = (groups, how, caller) => {
+    if (groups.every(isOrdinary)) return quorumWrites.write(groups, how, caller);
+    const ordinary = quorumWrites.write(groups.filter(isOrdinary), how, caller);
+    let count = 0;
+    return Promise.all(
+      groups.map(async (group) => {
+        if (!isOrdinary(group)) return await options.serial().writeGroup(group, how, caller);
+        const index = count++;
+        return (await ordinary)[index] as WriteOutcome;
+      }),
+    );
+  };
   const send = sharingCalls(async (nodeId, part, how, caller) => {
-    if (nodeId === peers.self) return await writeHere(options, part, how, caller);
+    if (nodeId === peers.self) return await coordinate(part, how, caller);
     const { write } = peers.connectionTo(nodeId).call.peer;
     return unpackOutcomes(await write.mutate(packWrite(part, how), forwardedWrite(part, how, caller)));
   });
   return {
+    coordinate,
     get isStandalone() {
       return peers.nodeIds.length === 1;
     },
@@ -67,7 +90,7 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
     write: (groups, how, caller = LOCAL_CALLER) =>
       foundingZones.whenApplied(() =>
         how.settles
-          ? coordinator.write(groups, how, caller)
+          ? quorumWrites.write(groups, how, caller)
           : routeWrites(groups, {
               runtime: options.runtime,
               peers,
@@ -82,7 +105,7 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
     head: (partition, caller) => options.serial().head(partition, caller),
 
     async readKeys(queries, level, caller) {
-      const outcomes = await coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
+      const outcomes = await keyReads.read(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
       return outcomes.map((outcome, i) =>
         outcome.ok && outcome.frame && expiryOf(options, queries[i]?.partition ?? '')(outcome.frame)
           ? { ...outcome, frame: undefined }
@@ -120,6 +143,10 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
   };
 }
 
+function isOrdinary({ partition }: PackedGroup): boolean {
+  return !isSerialPartition(partition) && !holdsBallots(partition);
+}
+
 function isFirstRetry({ bytes }: PackedGroup): boolean {
   return frameHasKey(bytes) && frameKeyAt(bytes, 0).attempt === 1;
 }
@@ -147,7 +174,7 @@ function coordinatorOfWrite(
   // At ANY, this node stores the write as a hint if no replica is alive.
   const chosen =
     level === 'ANY'
-      ? (coordinatorAmong(peers, placement.replicaSet(partition)) ?? peers.self)
+      ? (peers.fitness.coordinatorAmong(placement.replicaSet(partition)) ?? peers.self)
       : coordinatorOf(options, partition);
   // The caller may have noticed a silent coordinator before this node has. If the first retry of an append went there
   // too, the next one would rewrite a record that tails have already delivered.

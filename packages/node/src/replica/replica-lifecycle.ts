@@ -12,7 +12,6 @@ import { type MoveParts, startMoveParts } from './assembly/move-parts.ts';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.ts';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.ts';
 import type { ExtensionHost } from './extension-host.ts';
-import { observedMetrics } from './observed-calls.ts';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &
@@ -48,38 +47,11 @@ export async function startReplica<Calls extends PeerCalls>(
 
 /** Returns the view of a replica that its extensions get. */
 export function extensionHostOf<Calls extends PeerCalls>(replica: Replica<Calls>): ExtensionHost<Calls> {
-  const { runtime, log, kernel, observer, incarnation, consistency, readTimeoutMs, writeTimeoutMs } = replica;
-  const { store, lineage, recovery, load, diskMonitor } = replica;
-  const { peers, placement, clocks, catalog, entries, changes } = replica;
-  const { records, coordinator, ranges, survey, levelOf } = replica;
-  const { antiEntropy, hints, verifier, purger, losses, recorder } = replica;
-  const metrics = observedMetrics(replica.metrics, replica.copier.intake.pacer);
+  const loading = { ...replica, placedWrites: replica.catalog.writes };
   return {
-    process: {
-      runtime,
-      log,
-      kernel,
-      metrics,
-      observer,
-      incarnation,
-      consistency,
-      readTimeoutMs,
-      writeTimeoutMs,
-    },
-    local: { store, lineage, recovery, load, diskMonitor },
-    cluster: { peers, placement, clocks, catalog, entries, changes },
-    quorum: {
-      records,
-      coordinator,
-      ranges,
-      survey,
-      levelOf,
-      loadFrames: (partition, frames) =>
-        loadFrames({ store, peers, placement, placedWrites: catalog.writes }, partition, frames),
-      findLost: (partition, range) => findLost(replica, partition, range),
-    },
-    repair: { antiEntropy, hints, verifier, purger, losses, recorder },
-    hooks: replica.hooks,
+    ...replica,
+    loadFrames: (partition, frames) => loadFrames(loading, partition, frames),
+    findLost: (partition, range) => findLost(replica, partition, range),
   };
 }
 
@@ -120,9 +92,9 @@ export async function joinCluster(replica: Replica): Promise<void> {
 }
 
 /** Rejects new writes, and waits for those in flight. */
-export async function drainWrites({ serial, coordinator, peers }: Replica): Promise<void> {
+export async function drainWrites({ serial, quorumWrites, peers }: Replica): Promise<void> {
   await serial().close();
-  await coordinator.close();
+  await quorumWrites.close();
   // Tell the peers the store's position after the last writes, so that they can detect a later rollback.
   peers.beatAll();
 }

@@ -1,5 +1,5 @@
 // A failed assertion never ends the application. Vitest fails the run on any uncaught exception or unhandled rejection.
-import { Coordinator, WriteQuorum } from '@mendlog/core/quorum';
+import { KeyReadCoordinator, WriteQuorum } from '@mendlog/core/quorum';
 import { AntiEntropySession, Exchange } from '@mendlog/core/repair';
 import { loadKernel } from '@mendlog/merkle';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
@@ -24,13 +24,10 @@ test.for(['write', 'read'])(
     await using cluster = await BareCluster.start(3, { log, writeTimeoutMs: 2000, readTimeoutMs: 2000 });
     const partition = cluster.client('n1').partition('p');
     const putAndGet = (value: string) => partition.put('k', value).then(() => partition.get('k'));
-    // The class that coordinates key reads is not exported, so find it through a running coordinator.
-    const write = vi.spyOn(Coordinator.prototype, 'write');
     await putAndGet('before');
-    const reads: Coordinator['reads'] = Object.getPrototypeOf((write.mock.contexts[0] as Coordinator).reads);
 
     if (call === 'write') vi.spyOn(WriteQuorum.prototype, 'answer').mockImplementation(violateInvariant);
-    else vi.spyOn(reads, 'onResponse').mockImplementation(violateInvariant);
+    else vi.spyOn(KeyReadCoordinator.prototype, 'onResponse').mockImplementation(violateInvariant);
     const affected = Promise.allSettled([putAndGet('during')]);
     await expect.poll(() => JSON.stringify(log.warn.mock.calls), patiently).toContain(VIOLATION);
     vi.restoreAllMocks();

@@ -12,7 +12,6 @@ import type { Membership } from '@mendlog/core/cluster';
 import { NO_VOTE, type WriteOutcome } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import {
-  coordinatorAmong,
   LOCAL_CALLER,
   type NodeHandlers,
   type ReplicationObserver,
@@ -202,6 +201,6 @@ export class Monitors implements NodeObserver {
 function coordinates({ id, node }: Machine, partition: string): boolean {
   return (
     node !== undefined &&
-    coordinatorAmong(node.replica.peers, node.replica.placement.replicaSet(partition)) === id
+    node.replica.peers.fitness.coordinatorAmong(node.replica.placement.replicaSet(partition)) === id
   );
 }

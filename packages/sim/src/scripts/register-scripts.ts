@@ -90,7 +90,7 @@ async function proposeInShared(s: ScriptedCluster, name: string, value: string, 
   const store = async (key: string, bytes: Uint8Array): Promise<Version> => {
     const drafts = [draftOf({ key, value: bytes })];
     const groups = decodePacked(encodeDrafts([{ partition: BALLOTS_PARTITION, drafts, floor: 0 }]));
-    const [outcome] = await s.node('a').replica.coordinator.write(groups, { level: 'ALL' });
+    const [outcome] = await s.node('a').replica.quorumWrites.write(groups, { level: 'ALL' });
     const { firstCounter: counter, origin } = required(outcome?.ok && outcome, `${key} is not stored`);
     return { counter, origin };
   };

@@ -21,7 +21,7 @@ export function putAt(s: ScriptedCluster, id: string, key: string): Promise<Oper
   const drafts = [draftOf({ key, value: Buffer.from(value) })];
   const groups = decodePacked(encodeDrafts([{ partition: PARTITION, drafts, floor: 0 }]));
   return s.recorder.record({ client: 0, op: 'put', partition: PARTITION, key, value }, async () => {
-    const [first] = await s.node(id).replica.coordinator.write(groups, {});
+    const [first] = await s.node(id).replica.quorumWrites.write(groups, {});
     const outcome = required(first, 'the put has no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     return { version: formatVersion({ counter: outcome.firstCounter, origin: outcome.origin }) };

@@ -21,8 +21,10 @@
  * beside one that is not trimmed. Otherwise an idempotency key could never be used again.
  */
 
-import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
+import { BufferViews } from '../../common/bytes.ts';
+import { type ErrorDetails, MendlogError, reasonOf, toMendlogError } from '../../errors/mendlog-error.ts';
 import { itemsOf, type PackedGroup } from '../../protocol/packed.ts';
+import { isSerialPartition } from '../../record/partition-name.ts';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.ts';
 import { APPEND_NAMESPACE } from '../../record/record-key.ts';
 import type { Version } from '../../record/version.ts';
@@ -31,11 +33,13 @@ import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
 import type { KeyQuery } from '../key-reads/key-read-ports.ts';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
 import type { TrimmedAppend } from '../key-reads/key-winner.ts';
+import { joinGroups } from './join-groups.ts';
+import type { WriteCoordinator } from './write-coordinator.ts';
 import type { WriteRequest } from './write-queue.ts';
-import { refusedWrite, type WriteOutcome } from './write-request.ts';
+import { checkDrafts, refusedWrite, type WriteOutcome } from './write-request.ts';
 
 /** A group that consists of retried appends. */
-export interface RetriedGroup {
+interface RetriedGroup {
   /** The group's index in the request. */
   readonly group: number;
   readonly appends: readonly RetriedAppend[];
@@ -51,7 +55,7 @@ interface RetriedAppend {
  * Extracts the append keys of a group that needs a lookup. `place` is the group's index in the request. Returns
  * undefined, without copying a key, in the common case that the group is not a retry.
  */
-export function retriedGroup(group: PackedGroup, place: number, settles = false): RetriedGroup | undefined {
+function retriedGroup(group: PackedGroup, place: number, settles = false): RetriedGroup | undefined {
   if (group.turn !== undefined || !frameHasKey(group.bytes)) return undefined;
   if (!settles && frameKeyAt(group.bytes, 0).attempt === 0) return undefined;
   const appends: RetriedAppend[] = [];
@@ -65,7 +69,7 @@ export function retriedGroup(group: PackedGroup, place: number, settles = false)
 }
 
 /** The outcome of settling a group that must be written again. */
-export function missingAppends(): WriteOutcome {
+function missingAppends(): WriteOutcome {
   const why = 'this attempt of the appends is not stored';
   return refusedWrite(new MendlogError('NOT_FOUND', why, { details: { isMissing: true } }));
 }
@@ -74,14 +78,81 @@ export function missingAppends(): WriteOutcome {
 type Found = { readonly version: Version } | 'rewrite' | 'unclear' | MendlogError;
 
 export class AppendDeduplication {
+  readonly #writes: Pick<WriteCoordinator, 'submit'>;
   readonly #reads: Pick<KeyReadCoordinator, 'submit'>;
   readonly #replicaSet: (partition: string) => ReplicaSet;
   /** Lookups in arrival order, each with a callback to run once all earlier ones have finished. */
   readonly #lookups: { end?: () => void }[] = [];
 
-  constructor(reads: Pick<KeyReadCoordinator, 'submit'>, replicaSet: (partition: string) => ReplicaSet) {
+  constructor(
+    writes: Pick<WriteCoordinator, 'submit'>,
+    reads: Pick<KeyReadCoordinator, 'submit'>,
+    replicaSet: (partition: string) => ReplicaSet,
+  ) {
+    this.#writes = writes;
     this.#reads = reads;
     this.#replicaSet = replicaSet;
+  }
+
+  /**
+   * Writes groups of records, one partition per group. A retried append is first looked up, and written only if no
+   * earlier attempt can stand for it. Calls `respond` once, with an outcome for each group in order.
+   */
+  write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
+    if (request.areErasers === true || request.areDecided === true) {
+      this.#writes.submit(request, respond);
+      return;
+    }
+    const { groups, settles } = request;
+    const first: number[] = [];
+    const retried: RetriedGroup[] = [];
+    const outcomes = new Array<WriteOutcome>(groups.length);
+    const views = new BufferViews();
+    for (let i = 0; i < groups.length; i++) {
+      const group = groups[i] as PackedGroup;
+      try {
+        checkDrafts(group, views.of(group));
+        const retry = retriedGroup(group, i, settles);
+        // The owner of a serial partition finds earlier attempts itself.
+        if (settles && (retry === undefined || isSerialPartition(group.partition)))
+          outcomes[i] = missingAppends();
+        else if (retry === undefined) first.push(i);
+        else retried.push(retry);
+      } catch (thrown) {
+        outcomes[i] = refusedWrite(toMendlogError(thrown));
+      }
+    }
+    // The common case: no retried or invalid groups, so there are no outcomes to merge.
+    if (first.length === groups.length) {
+      this.#writes.submit(request, respond);
+      return;
+    }
+    let open = 1;
+    const done = () => {
+      if (--open === 0) respond(outcomes);
+    };
+    const rewrite = (indexes: readonly number[]) => {
+      if (indexes.length === 0) return;
+      open++;
+      const joined = joinGroups(indexes.map((i) => groups[i] as PackedGroup));
+      this.#writes.submit({ ...request, groups: joined.groups }, (ofJoined) => {
+        const written = joined.split(ofJoined);
+        for (const [position, i] of indexes.entries()) outcomes[i] = written[position] as WriteOutcome;
+        done();
+      });
+    };
+    rewrite(first);
+    if (retried.length > 0) {
+      open++;
+      this.#lookUp(request, retried, (found) => {
+        const missing = retried.flatMap(({ group }) => (found.has(group) ? [] : [group]));
+        if (settles) for (const i of missing) outcomes[i] = missingAppends();
+        else rewrite(missing);
+        for (const [i, outcome] of found) outcomes[i] = outcome;
+        done();
+      });
+    }
+    done();
   }
 
   /**
@@ -89,7 +160,7 @@ export class AppendDeduplication {
    * that must not be rewritten. Lookups finish in arrival order, so that pipelined appends still get ascending
    * versions.
    */
-  lookUp(
+  #lookUp(
     request: WriteRequest,
     groups: readonly RetriedGroup[],
     respond: (outcomes: Map<number, WriteOutcome>) => void,

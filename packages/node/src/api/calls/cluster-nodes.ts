@@ -1,7 +1,6 @@
 /** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
 import { type ErrorShape, MendlogError, toMendlogError, unlessUnreachable } from '@mendlog/core';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import type { Peers } from '../../peers/peers.ts';
 import type { Placement } from '../../peers/placement.ts';
 import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.ts';
@@ -29,7 +28,8 @@ export class Nodes<More = unknown> {
     const { peers } = this;
     // Any node works, since each knows the partition's replicas, but a default replica saves a hop.
     const coordinator =
-      coordinatorAmong(peers, this.#placement.replicaSet(partition)) ?? peers.firstAlive(peers.nodeIds);
+      peers.fitness.coordinatorAmong(this.#placement.replicaSet(partition)) ??
+      peers.firstAlive(peers.nodeIds);
     if (coordinator !== undefined) return coordinator;
     throw this.#noneReached();
   }

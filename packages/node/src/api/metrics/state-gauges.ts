@@ -32,7 +32,7 @@ const DAYS_LEFT_MAX = 3650;
 const PARTITION_SERIES_MAX = 1000;
 
 export function stateGauges(replica: Replica, { totals, disk, forecast, gate, faults }: NodeState): Metric[] {
-  const { self, store, kernel, clocks, peers, coordinator, diskMonitor } = replica;
+  const { self, store, kernel, clocks, peers, quorumWrites, keyReads, diskMonitor } = replica;
   const { hints, recovery, antiEntropy, detector, proofs, trees, scrubber, losses, copier } = replica;
   const peerIds = (): string[] => peers.nodeIds.filter((id) => id !== self);
   /** Fills in 0 for peers without a value. */
@@ -118,9 +118,9 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
     gauge(
       'mendlog_write_queue_bytes',
       'Bytes queued for a group commit',
-      () => coordinator.writes.queuedBytes,
+      () => quorumWrites.coordinator.queuedBytes,
     ),
-    gauge('mendlog_read_queue_reads', 'Queued key reads', () => coordinator.keyReads.queued),
+    gauge('mendlog_read_queue_reads', 'Queued key reads', () => keyReads.coordinator.queued),
     gauge(
       'mendlog_tokens_expiring',
       'Tokens that should be replaced, because they expire soon',
@@ -176,7 +176,7 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
     counter(
       'mendlog_speculative_reads_total',
       'Key read rounds sent to an extra replica because one was slow',
-      () => coordinator.keyReads.speculative,
+      () => keyReads.coordinator.speculative,
     ),
     counter(
       'mendlog_calls_refused_total',

@@ -37,7 +37,7 @@ import type { PinnedHeads } from './pinned-heads.ts';
 import type { RegisterSweeper } from './register-sweeper.ts';
 import type { SerialWrites } from './serial-writes.ts';
 
-interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'coordinator'> {
+interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'quorumWrites'> {
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
   readonly pins: PinnedHeads;
@@ -109,9 +109,9 @@ export class ConditionalWrites implements SerialPartitions {
     level: WriteLevel,
     caller: RequestCaller,
   ): Promise<WriteOutcome | undefined> {
-    const { writes, coordinator } = this.#options;
+    const { writes, quorumWrites } = this.#options;
     if (isSerialPartition(group.partition)) return await writes.writeErasers(group, caller);
-    return (await coordinator.write([group], { level, areErasers: true }, caller))[0];
+    return (await quorumWrites.write([group], { level, areErasers: true }, caller))[0];
   }
 
   load(partition: string, frames: readonly Uint8Array[], head: number): Promise<Loaded> {

@@ -19,7 +19,7 @@ import { errorOf, type RegisterStores, written } from './register-stores.ts';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
-    Uses<'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator'>,
+    Uses<'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'quorumWrites'>,
     Pick<OwnerPorts, 'registers'> {
   readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
@@ -30,7 +30,7 @@ export interface OwnerAdapterOptions
 }
 
 export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
-  const { runtime, store, peers, placement, catalog, coordinator, records, stores, idempotency } = options;
+  const { runtime, store, peers, placement, catalog, quorumWrites, records, stores, idempotency } = options;
   const stampMs = () => options.clocks.stampMs();
   const publications = new SharedCalls<PackedGroup, WriteOutcome>({
     itemsMax: LIMITS.batchGroupsMax,
@@ -84,7 +84,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
     async publish(run, level) {
       await options.pins.keepReplaced(run);
       const send = (runs: readonly PackedGroup[]) =>
-        coordinator.write(runs, { level, areDecided: true, isAdmitted: true });
+        quorumWrites.write(runs, { level, areDecided: true, isAdmitted: true });
       return written(await publications.submit(levelText(level), run, send));
     },
 

@@ -37,7 +37,7 @@ interface Pin {
   timer?: Timer;
 }
 
-type PinOptions = Uses<'runtime' | 'incarnation' | 'records' | 'coordinator'>;
+type PinOptions = Uses<'runtime' | 'incarnation' | 'records' | 'keyReads'>;
 
 /** The pins of a node, the memory of all their records, and how long a pin waits for its reader's next request. */
 const PIN_LIMITS = { pinsMax: 256, bytesMax: 256 * 1024 * 1024, idleMsMax: 30_000 };
@@ -105,7 +105,7 @@ export class PinnedHeads {
       if (reads === READS_MAX) return this.endAll(partition);
       const queries = keys.slice(0, LIMITS.rangesMax).map((key) => ({ partition, key: putKey(key) }));
       const how = { repair: 'off', bytesMax: KEYS_BYTES_MAX, isAdmitted: true } as const;
-      const outcomes = await this.#options.coordinator.readKeys(queries, 'QUORUM', how);
+      const outcomes = await this.#options.keyReads.read(queries, 'QUORUM', how);
       for (const [i, outcome] of outcomes.entries()) {
         if (!outcome.ok && outcome.error.code !== 'TOO_LARGE') return this.endAll(partition);
         // @mutation pin-keeps-nothing

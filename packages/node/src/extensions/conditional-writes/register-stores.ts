@@ -31,7 +31,7 @@ import type { RegisterStore } from '../../quorum/key-register.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
 export type RegisterStoresParts = Uses<
-  'peers' | 'placement' | 'records' | 'coordinator' | 'survey' | 'findLost'
+  'peers' | 'placement' | 'records' | 'quorumWrites' | 'keyReads' | 'survey' | 'findLost'
 >;
 
 export type ReadKeys = (queries: readonly KeyQuery[]) => Promise<readonly KeyOutcome[]>;
@@ -66,7 +66,7 @@ export class RegisterStores {
 
   constructor(parts: RegisterStoresParts) {
     this.#parts = parts;
-    this.readKeys = sharedKeyReads(parts.coordinator);
+    this.readKeys = sharedKeyReads(parts.keyReads);
   }
 
   /** The level is that of `first()`. */
@@ -164,7 +164,7 @@ export class RegisterStores {
 
   async #write(put: Put, order: WriteOrder): Promise<Version> {
     const outcome = await this.#puts.submit(order, put, (puts) =>
-      this.#parts.coordinator.write(decodePacked(encodeDrafts(puts)), {
+      this.#parts.quorumWrites.write(decodePacked(encodeDrafts(puts)), {
         level: 'QUORUM',
         order,
         isAdmitted: true,
@@ -175,9 +175,9 @@ export class RegisterStores {
   }
 }
 
-function sharedKeyReads(coordinator: RegisterStoresParts['coordinator']): ReadKeys {
+function sharedKeyReads(keyReads: RegisterStoresParts['keyReads']): ReadKeys {
   const read = (queries: readonly KeyQuery[]) =>
-    coordinator.readKeys(queries, 'QUORUM', {
+    keyReads.read(queries, 'QUORUM', {
       repair: 'blocking',
       bytesMax: KEYS_BYTES_MAX,
       isAdmitted: true,

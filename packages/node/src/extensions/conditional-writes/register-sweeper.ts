@@ -14,7 +14,6 @@ import {
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.ts';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { OwnerPorts } from './owner-ports.ts';
@@ -188,7 +187,7 @@ export class RegisterSweeper {
 
   #leads(partition: string): boolean {
     const { peers, placement } = this.#parts;
-    return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;
+    return peers.fitness.coordinatorAmong(placement.replicaSet(partition)) === peers.self;
   }
 }
 

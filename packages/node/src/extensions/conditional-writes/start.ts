@@ -29,12 +29,11 @@ export function startConditions(
   consumers: Pick<Consumers, 'registry'>,
   { idempotencyKeysMs }: { readonly idempotencyKeysMs: number },
 ): RunningConditions {
-  const parts = { ...host.process, ...host.local, ...host.cluster, ...host.quorum, ...host.repair };
-  const stores = new RegisterStores(parts);
-  const shared = new SharedBallots(parts);
-  const pins = new PinnedHeads(parts);
+  const stores = new RegisterStores(host);
+  const shared = new SharedBallots(host);
+  const pins = new PinnedHeads(host);
   const ports = ownerPorts({
-    ...parts,
+    ...host,
     pins,
     stores,
     registers: new SerialRegisters(stores, shared),
@@ -43,11 +42,11 @@ export function startConditions(
     noteImport: (partition, untilMs) => consumers.registry.stored.noteImport(partition, untilMs),
   });
   const owners = new PartitionOwners(ports);
-  const writes = new SerialWrites({ ...parts, owners, ports, registerNameOf: idempotency.registerNameOf });
+  const writes = new SerialWrites({ ...host, owners, ports, registerNameOf: idempotency.registerNameOf });
   const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
-  const sweeper: RegisterSweeper = new RegisterSweeper({ ...parts, ports, owners, stores, shared, settle });
+  const sweeper: RegisterSweeper = new RegisterSweeper({ ...host, ports, owners, stores, shared, settle });
   const conditions: ConditionalWrites = new ConditionalWrites({
-    ...parts,
+    ...host,
     ports,
     owners,
     pins,

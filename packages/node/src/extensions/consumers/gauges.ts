@@ -4,7 +4,6 @@ import { cursorPages } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Metric } from '../../api/metrics/metric-text.ts';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import { RequestCaller } from '../../protocol/request-caller.ts';
 import type { ConsumerRegistry } from './consumer-registry.ts';
 import type { ConsumerState } from './messages.ts';
@@ -57,7 +56,7 @@ export function consumerGauges(sources: GaugeSources): Metric[] {
 async function coordinatedConsumers(sources: GaugeSources): Promise<ConsumerState[]> {
   const { runtime, store, peers, placement, registry } = sources;
   const all: ConsumerState[] = [];
-  const coordinator = coordinatorAmong(peers, placement.replicaSet(CONSUMERS_PARTITION));
+  const coordinator = peers.fitness.coordinatorAmong(placement.replicaSet(CONSUMERS_PARTITION));
   if (coordinator !== peers.self || store.head(CONSUMERS_PARTITION) === 0) return all;
   const caller = new RequestCaller(undefined, runtime.now() + SCRAPE_MS_MAX, { clock: runtime });
   const pages = cursorPages((after) =>

@@ -4,7 +4,6 @@
  */
 
 import { VERSION_HIGHEST } from '@mendlog/core';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
@@ -22,7 +21,7 @@ export async function partitionHeads(
 ): Promise<Heads> {
   const byNode = new Map<string, string[]>();
   for (const partition of partitions) {
-    const node = coordinatorAmong(peers, placement.oldReplicas(partition));
+    const node = peers.fitness.coordinatorAmong(placement.oldReplicas(partition));
     if (node !== undefined) byNode.set(node, [...(byNode.get(node) ?? []), partition]);
   }
   const heads: Heads = new Map();

@@ -25,17 +25,13 @@ export interface Consumers {
 }
 
 export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers {
-  const { runtime, log } = host.process;
-  const { store, lineage, recovery } = host.local;
-  const { peers, placement, clocks, catalog } = host.cluster;
-  const { records, survey } = host.quorum;
-  const { purger } = host.repair;
-  const registry = new ConsumerRegistry({ runtime, store, peers, placement, records, catalog, survey });
+  const { runtime, store, recovery } = host;
+  const registry = new ConsumerRegistry(host);
   const { stored } = registry;
-  const limit = new ConsumerLimit({ runtime, store, peers, placement, catalog, recovery, purger, stored });
+  const limit = new ConsumerLimit({ ...host, stored });
   host.hooks.limitPurges((partition, counters) => limit.handledByAllTo(partition, counters));
-  host.hooks.closeOnStop(new ImportNotices({ runtime, lineage, stored, clocks, log }));
-  const census = new ConsumerCensus({ runtime, store, peers, placement, registry });
+  host.hooks.closeOnStop(new ImportNotices({ ...host, stored }));
+  const census = new ConsumerCensus({ ...host, registry });
   host.hooks.closeOnStop(census);
   return {
     registry,
@@ -49,6 +45,6 @@ export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers 
       },
       leaseVote: (request) => registry.election.vote(request),
     },
-    gauges: consumerGauges({ runtime, store, peers, placement, registry }),
+    gauges: consumerGauges({ ...host, registry }),
   };
 }

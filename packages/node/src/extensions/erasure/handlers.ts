@@ -16,20 +16,20 @@ const FORWARD_TIMEOUT_MS = 120_000;
 
 const optionsOf = (caller: RequestCaller) => ({ timeoutMs: FORWARD_TIMEOUT_MS, ...forwardedFor(caller) });
 
-export function erasureOnNode(erasing: ErasingParts, wiping: WipingParts): Handlers<typeof erasure> {
-  const { peers } = erasing;
+export function erasureOnNode(parts: ErasingParts & WipingParts): Handlers<typeof erasure> {
+  const { peers } = parts;
   return {
     erase(input, caller) {
-      peers.erasers.expect(erasing.store);
+      peers.erasers.expect(parts.store);
       const [node, request] = [
-        coordinatorOf(erasing, input.partitionId),
+        coordinatorOf(parts, input.partitionId),
         { ...input, by: caller.identity.name },
       ];
       return node === peers.self
-        ? eraseRecords(erasing, request, caller)
+        ? eraseRecords(parts, request, caller)
         : peers.connectionTo(node).call.peer.erase.mutate(request, optionsOf(caller));
     },
-    wipe: ({ cursor }, caller) => advanceWipe(wiping, cursor, caller),
+    wipe: ({ cursor }, caller) => advanceWipe(parts, cursor, caller),
   };
 }
 

@@ -16,31 +16,14 @@ export function startErasure(
   conditions: Pick<ConditionalWrites, 'writeErasersHere' | 'emptyRegisters'>,
   { diskTrouble, forgetValues }: Pick<WipingParts, 'diskTrouble'> & Pick<Search, 'forgetValues'>,
 ): { readonly handlers: Handlers<typeof erasure>; readonly peerHandlers: Handlers<typeof erasureCalls> } {
-  const { runtime, log, incarnation } = host.process;
-  const { store, recovery, diskMonitor } = host.local;
-  const { peers, placement, catalog } = host.cluster;
-  const { survey, records } = host.quorum;
-  const { antiEntropy, hints, verifier, recorder } = host.repair;
-  const wipes = new LocalWipes({ self: peers.self, runtime, store, forgetValues });
-  const shared = { runtime, store, peers, placement, catalog, conditions };
-  const erasing = { ...shared, recovery, survey, recorder, records };
-  const wiping = {
-    ...shared,
-    log,
-    incarnation,
-    verifier,
-    antiEntropy,
-    hints,
-    diskMonitor,
-    diskTrouble,
-    wipes,
-  };
+  const wipes = new LocalWipes({ ...host, self: host.peers.self, forgetValues });
+  const parts = { ...host, conditions, diskTrouble, wipes };
   return {
-    handlers: erasureOnNode(erasing, wiping),
+    handlers: erasureOnNode(parts),
     peerHandlers: {
-      erase: (request, caller) => eraseRecords(erasing, request, caller),
-      victims: ({ partition, versions }) => victimsHere(erasing, partition, versions),
-      wipeState: () => wipeStateOf(wiping),
+      erase: (request, caller) => eraseRecords(parts, request, caller),
+      victims: ({ partition, versions }) => victimsHere(parts, partition, versions),
+      wipeState: () => wipeStateOf(parts),
       wipe: ({ id }) => wipes.advance(id),
     },
   };

@@ -10,7 +10,7 @@ import type { RegisterStore } from '../../quorum/key-register.ts';
 import { coalescingRequests } from '../../quorum/request-coalescer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
-interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'coordinator' | 'survey'> {
+interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'keyReads' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'writeJoined'>;
 }
 
@@ -19,7 +19,7 @@ export function registerStores({
   runtime,
   writer,
   records,
-  coordinator,
+  keyReads,
   survey,
 }: RegisterStoreParts): (partition: string) => RegisterStore {
   const batched = <Result>(read: (partition: string, keys: string[]) => Promise<readonly Result[]>) => {
@@ -32,7 +32,7 @@ export function registerStores({
       submit({ partition, level: 'QUORUM' }, key, LOCAL_CALLER);
   };
   const readKey = batched((partition, keys) =>
-    coordinator.readKeys(
+    keyReads.read(
       keys.map((key) => ({ partition, key: putKey(key) })),
       'QUORUM',
       { repair: 'blocking' },

@@ -27,28 +27,17 @@ export interface Idempotency {
 }
 
 export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idempotency {
-  const { runtime } = host.process;
-  const { peers, placement, catalog, entries } = host.cluster;
-  const { records, coordinator, survey, levelOf } = host.quorum;
+  const { runtime, records } = host;
   const writer = new GroupWriter(runtime, records);
-  const registersIn = registerStores({ runtime, writer, records, coordinator, survey });
+  const registersIn = registerStores({ ...host, writer });
   const registers = registersIn(IDEMPOTENCY_PARTITION);
-  const drops = new RecordedDrops({ catalog, entries, survey, writer, registers });
-  const firstUses = new FirstUses({ runtime, survey, writer, registers });
-  const keyedAppends = new KeyedAppends({
-    runtime,
-    firstUses,
-    records,
-    writer,
-    registers,
-    placement,
-    drops,
-    levelOf,
-  });
+  const drops = new RecordedDrops({ ...host, writer, registers });
+  const firstUses = new FirstUses({ ...host, writer, registers });
+  const keyedAppends = new KeyedAppends({ ...host, firstUses, writer, registers, drops });
   let diverted: Diversion | undefined;
   const execute: KeyedAppends['execute'] = (append, caller) =>
     diverted?.(append, caller) ?? keyedAppends.execute(append, caller);
-  const routes = { runtime, peers, placement, keyedAppends: { execute } };
+  const routes = { ...host, keyedAppends: { execute } };
   host.hooks.serveKeyedAppends((append, caller = LOCAL_CALLER) => routeKeyedAppend(routes, append, caller));
   host.hooks.beforeForgettingDrops((partitions) => drops.keep(partitions));
   return {

@@ -15,7 +15,6 @@ import {
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.ts';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import type { HeldBack, HeldByKeys } from '../../protocol/node-status.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { TrimLimit } from '../consumers/consumer-limit.ts';
@@ -73,7 +72,7 @@ export class RetentionWorker {
     for (const { partition } of heldPartitions(store))
       if (holdsUsedKeys(partition) && !catalog.exists(partition)) partitions.push({ partition, options: {} });
     for (const { partition, options } of partitions) {
-      const leader = coordinatorAmong(peers, placement.oldReplicas(partition));
+      const leader = peers.fitness.coordinatorAmong(placement.oldReplicas(partition));
       if (this.#retentionOf(partition, options) === undefined || leader !== peers.self) continue;
       const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });

@@ -11,7 +11,6 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { type RetentionRule, rulesText } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
 import type { Clearance, ClearanceRequest, Expiry } from './messages.ts';
@@ -163,7 +162,7 @@ export class RuleEnforcer {
 
   #leads(partition: string): boolean {
     const { peers, placement } = this.#options;
-    return coordinatorAmong(peers, placement.oldReplicas(partition)) === peers.self;
+    return peers.fitness.coordinatorAmong(placement.oldReplicas(partition)) === peers.self;
   }
 
   #warn(fields: Record<string, string>): (thrown: unknown) => undefined {

@@ -31,30 +31,17 @@ export function startRetention(
   { intervalMs, idempotencyKeysMs }: NodeSettings['retention'],
   consumerLimit: ConsumerLimit,
 ): Retention {
-  const { runtime, log, kernel, observer } = host.process;
-  const { store, recovery } = host.local;
-  const { peers, placement, clocks, catalog, entries, changes } = host.cluster;
-  const compare = (partition: string, nodeId: string) =>
-    host.repair.antiEntropy.compareNow(partition, nodeId);
-  const usage = new ReplicaUsage({ runtime, store, kernel, recovery });
-  const rules = new RuleRegistry({ runtime, catalog, entries });
-  const usageSurvey = new UsageSurvey({ peers, placement, usage });
-  const planning = { rules, usageSurvey, consumerLimit, peers, placement, catalog, clocks, usage };
+  const compare = (partition: string, nodeId: string) => host.antiEntropy.compareNow(partition, nodeId);
+  const usage = new ReplicaUsage(host);
+  const rules = new RuleRegistry(host);
+  const usageSurvey = new UsageSurvey({ ...host, usage });
+  const planning = { ...host, rules, usageSurvey, consumerLimit, usage };
   const worker = new RetentionWorker({
-    runtime,
-    store,
-    catalog,
-    changes,
-    peers,
-    clocks,
-    placement,
-    recovery,
+    ...host,
     compare,
-    log,
-    observer,
     intervalMs,
     idempotencyKeysMs,
-    enforcer: new RuleEnforcer({ ...planning, changes, compare, log, observer }),
+    enforcer: new RuleEnforcer({ ...planning, compare }),
     trimLimit: (partition) => consumerLimit.trimLimit(partition),
   });
   host.hooks.closeOnStop(worker);

@@ -30,23 +30,11 @@ export function startSearch(
   host: HostWith<typeof searchCalls>,
   { matcher, scanHelper, bytesNow }: SearchPorts,
 ): Search {
-  const { runtime, log, kernel, metrics, consistency, readTimeoutMs } = host.process;
-  const { store, recovery, load } = host.local;
-  const { peers, placement, catalog } = host.cluster;
-  const { ranges, survey, records } = host.quorum;
-  const replicaFilter = new ReplicaFilter({
-    runtime,
-    store,
-    matcher,
-    readTimeoutMs,
-    scanHelper,
-    load,
-    metrics,
-  });
-  const shared = { runtime, matcher, peers, placement, catalog, survey, readTimeoutMs };
+  const { store, records } = host;
+  const replicaFilter = new ReplicaFilter({ ...host, matcher, scanHelper });
   const entries = store.supports.listKeys ? records.entries : undefined;
-  const searches = new SearchCoordinator({ ...shared, kernel, ranges, entries, replicaFilter, metrics, log });
-  const sources = { ...shared, searches, store, recovery, consistency, losses: host.repair.losses };
+  const searches = new SearchCoordinator({ ...host, matcher, entries, replicaFilter });
+  const sources = { ...host, matcher, searches };
   host.hooks.closeOnStop(scheduleWarmUp(sources, bytesNow));
   return {
     async forgetValues() {
@@ -55,7 +43,7 @@ export function startSearch(
     },
     handlers: searchOnNode(sources),
     peerHandlers: {
-      names: ({ wildcards }) => localNames({ store, catalog, recovery }, wildcards),
+      names: ({ wildcards }) => localNames(host, wildcards),
       filterParts: (request, caller) => replicaFilter.filterForPeer(request, caller),
     },
   };

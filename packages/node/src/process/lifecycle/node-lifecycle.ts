@@ -89,7 +89,7 @@ export async function startNode<Server extends NodeServer>(
     diskTrouble: () => disk.diskTrouble,
     bytesNow: () => ({
       compressed: disk.storedBytes.compressed ?? 0,
-      written: replica.copier.intake.pacer.writtenBytes,
+      written: replica.pacer.writtenBytes,
     }),
   });
 

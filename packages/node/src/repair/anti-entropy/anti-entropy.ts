@@ -7,7 +7,6 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { Job, JobPace, JobReason, JobStatus, PartitionHold } from '@mendlog/core/repair';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import { stoppedByOperator } from '../copying/interruption.ts';
 import { Comparisons, type ComparisonsOptions } from './comparisons.ts';
 import { JobControl } from './job-control.ts';
@@ -153,7 +152,7 @@ export class AntiEntropy {
   /** Queues a job at the node that leads the partition, and returns the job's id. */
   async queueAtLeader(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
     const { peers, placement } = this.#options;
-    const leader = coordinatorAmong(peers, placement.replicaSet(partition));
+    const leader = peers.fitness.coordinatorAmong(placement.replicaSet(partition));
     if (leader === undefined || leader === peers.self) return await this.queue(partition, reason, options);
     // The leader queues it without checking leadership, so nodes that disagree cannot bounce a job.
     const { repair } = peers.connectionTo(leader).call.peer;
@@ -227,7 +226,7 @@ export class AntiEntropy {
    */
   #leads(partition: string): boolean {
     const { peers, placement } = this.#options;
-    return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;
+    return peers.fitness.coordinatorAmong(placement.replicaSet(partition)) === peers.self;
   }
 
   #ledAmong(listed: readonly string[]): string[] {

@@ -14,7 +14,6 @@ import {
 } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
-import { coordinatorAmong } from '../../peers/choose-coordinator.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { Placement } from '../../peers/placement.ts';
 import type { PurgeAdoption } from './purge-adoption.ts';
@@ -88,7 +87,7 @@ export class TombstonePurger {
       const settledHead = this.#heads.settled(partition, head, this.#options.runtime.now());
       // A purge needs every replica: nothing is purged while one is down.
       const areAllUp = replicas.every((nodeId) => peers.isAlive(nodeId));
-      if (settledHead !== undefined && areAllUp && coordinatorAmong(peers, replicas) === peers.self)
+      if (settledHead !== undefined && areAllUp && peers.fitness.coordinatorAmong(replicas) === peers.self)
         due.push({ partition, settledHead });
     }
     this.#heads.keep(placedHere);

@@ -1,12 +1,6 @@
 /** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
 
-import type { Lineage } from '@mendlog/core';
-import type {
-  Heartbeat,
-  HeartbeatRequest,
-  LineageFields,
-  RunPosition,
-} from '../../protocol/heartbeat-messages.ts';
+import type { Heartbeat, HeartbeatRequest, LineageFields } from '../../protocol/heartbeat-messages.ts';
 import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.ts';
 import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.ts';
 
@@ -25,7 +19,6 @@ export class LineageChecks {
   witness: LossWitness | undefined;
   readonly cluster: ClusterGuard;
   readonly rollback: RollbackDetector;
-  readonly #lineage: Lineage;
 
   constructor(options: LineageChecksOptions) {
     const { lineage, log, onRenewed } = options;
@@ -39,18 +32,12 @@ export class LineageChecks {
       this.cluster.beginRecovery();
       onRenewed();
     };
-    this.#lineage = lineage;
     this.cluster = new ClusterGuard({ ...options, recover });
     this.rollback = new RollbackDetector({
       ...options,
       recover,
       onMissingWrites: (cause) => this.witness?.onMissingWrites(cause),
     });
-  }
-
-  /** The store's position in its current run, which acknowledgements carry. */
-  get position(): RunPosition | undefined {
-    return this.#lineage.position;
   }
 
   fieldsFor(nodeId: string | undefined): LineageFields {

@@ -1,7 +1,6 @@
 /** The first stage of a replica: cluster membership and recovery state, all driven by heartbeats. */
 
 import { originFromBits } from '@mendlog/core';
-import type { Level, WriteLevel } from '@mendlog/core/quorum';
 import { RELEASE } from '@mendlog/transport/previous-release';
 import { Catalog } from '../../cluster/catalog/catalog.ts';
 import { CatalogSync } from '../../cluster/catalog/catalog-sync.ts';
@@ -17,6 +16,7 @@ import { newestRecordMs } from '../../peers/newest-record.ts';
 import { PeerAdmission } from '../../peers/peer-admission.ts';
 import { type PeerCalls, Peers } from '../../peers/peers.ts';
 import { Placement } from '../../peers/placement.ts';
+import type { LevelOf } from '../../protocol/record-service.ts';
 import { ForegroundLoad } from '../../quorum/foreground-load.ts';
 import { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import { LineageChecks } from '../../repair/recovery/lineage-checks.ts';
@@ -47,16 +47,11 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly layoutRecorder: LayoutRecorder;
   readonly survey: PartitionSurvey;
   readonly load: ForegroundLoad;
-  /** The level of a request: its own, else its partition's, else the node's default. */
-  readonly levelOf: <Requested extends WriteLevel>(
-    partition: string,
-    level: Requested | undefined,
-  ) => Requested | Level;
+  readonly levelOf: LevelOf;
 }
 
 export function startClusterParts<Calls extends PeerCalls>(context: ReplicationContext): ClusterParts<Calls> {
-  const { runtime, dial, log, kernel, self, nodes, layout, secret, secretCheck, extensionCalls } = context;
-  const { readTimeoutMs, store, notes, lineage, diskMonitor } = context;
+  const { runtime, log, self, layout, secretCheck, store, notes, lineage } = context;
   // These reads can throw, so they come before anything is started.
   const trustedMs = notes.sureMs() ?? newestRecordMs(store);
   const tokenDisk = tokenDiskOf(notes);
@@ -66,9 +61,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const load = new ForegroundLoad();
   const isInSync = (): boolean => recovery.greeting.votes;
   const view = new MembershipView({
-    runtime,
-    self,
-    nodes,
+    ...context,
     replicationFactor: layout.replicationFactor,
     stored: notes.membership(),
     joins: context.seeds.length > 0,
@@ -83,32 +76,11 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const placement: Placement = new Placement(layout.nodes, layout.replicationFactor, (partition) =>
     catalog.factorOf(partition),
   ).follow(view);
-  const catalog: Catalog = new Catalog({
-    self,
-    store,
-    kernel,
-    secret,
-    view,
-    placement,
-    isInSync,
-  });
-  const rejoinGuard = new RejoinGuard({
-    runtime,
-    self,
-    store,
-    lineage,
-    view,
-    isAlive: (nodeId) => peers.isAlive(nodeId),
-  });
+  const catalog: Catalog = new Catalog({ ...context, view, placement, isInSync });
+  const rejoinGuard = new RejoinGuard({ ...context, view, isAlive: (nodeId) => peers.isAlive(nodeId) });
   const [key, ...otherKeys] = context.keys;
   const peers: Peers<Calls> = new Peers({
-    self,
-    nodes,
-    extensionCalls,
-    log,
-    diskMonitor,
-    runtime,
-    dial,
+    ...context,
     ...key,
     otherKeys,
     suspectAfterMs: context.settings.suspectAfterMs,
@@ -119,7 +91,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       process: incarnation,
       at: context.address,
       release: RELEASE,
-      secretCheck: secretCheck,
+      secretCheck,
       layout,
       ...recovery.greeting,
       ...lineageChecks.fieldsFor(nodeId),
@@ -131,44 +103,36 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     },
   });
   const lineageChecks: LineageChecks = new LineageChecks({
-    store,
-    runtime,
+    ...context,
     peers,
-    log,
     incarnation,
     isInSync,
-    lineage,
     isUnused: () => catalog.size === 0 && load.isIdle(),
     onRenewed() {
       recovery.restart();
       tokenSync.restart();
     },
   });
-  const admission = new PeerAdmission({ peers, layout, secretCheck, log, process: incarnation });
+  const admission = new PeerAdmission({ ...context, peers, process: incarnation });
   const clocks = new Clocks({
-    runtime,
+    ...context,
     peers,
     view,
-    log,
     trustedMs,
     keep: (timeMs) => notes.putSureMs(timeMs),
   });
   const catalogSync = new CatalogSync({ catalog, peers, log });
   const tokens = new TokenStore({ clocks, disk: tokenDisk });
-  const tokenSync: TokenSync = new TokenSync({ runtime, peers, log, isInSync, tokens });
+  const tokenSync: TokenSync = new TokenSync({ ...context, peers, isInSync, tokens });
   if (lineage.backupMs !== undefined && tokenDisk.tokens.some(({ revoked }) => !revoked))
     log.warn('tokens were restored from a backup; later revocations are lost unless another node has them', {
       backupAt: new Date(lineage.backupMs).toISOString(),
     });
   const recovery: ReplicaRecovery = new ReplicaRecovery({
-    runtime,
-    store,
+    ...context,
     peers,
     view,
     placement,
-    log,
-    lineage,
-    isOnNetwork: context.isOnNetwork,
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
     inheritCatalog: (nodeId) => catalogSync.inherit(nodeId, (ballots) => storedMembership.inherit(ballots)),
     inheritTokens: (nodeId) => tokenSync.inherit(nodeId),
@@ -177,11 +141,11 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   });
   // A store that cannot take part in a move would wait for its zone for ever.
   const zone = store.supports.handover ? context.zone : undefined;
-  const foundingZones = new FoundingZones({ runtime, log, peers, view, zone, recovery, lineage });
-  const layoutRecorder = new LayoutRecorder({ notes, layout, peers, isInSync, log });
-  const levelOf: ClusterParts['levelOf'] = (partition, level) =>
+  const foundingZones = new FoundingZones({ ...context, peers, view, zone, recovery });
+  const layoutRecorder = new LayoutRecorder({ ...context, peers, isInSync });
+  const levelOf: LevelOf = (partition, level) =>
     level ?? catalog.optionsOf(partition).consistency ?? context.consistency;
-  const survey = new PartitionSurvey({ runtime, store, peers, placement, readTimeoutMs, recovery, levelOf });
+  const survey = new PartitionSurvey({ ...context, peers, placement, recovery, levelOf });
   return {
     incarnation,
     view,
@@ -194,7 +158,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     clocks,
     tokens,
     tokenSync,
-    appendKeys: new AppendKeyBinding({ kernel, secret }),
+    appendKeys: new AppendKeyBinding(context),
     lineageChecks,
     rejoinGuard,
     recovery,

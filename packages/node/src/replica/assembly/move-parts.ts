@@ -43,37 +43,14 @@ const ANNOUNCE_MS = 250;
 export function startMoveParts(
   parts: ReplicationContext & ClusterParts & RepairParts & ServingParts,
 ): MoveParts {
-  const { runtime, dial, log, kernel, metrics, self, seeds, keys, store, incarnation } = parts;
-  const { view, peers, placement, catalog, clocks, recovery, storedMembership, antiEntropy } = parts;
-  const { hints, catalogSync, tokenSync, purges, corruptRecords, foundingZones } = parts;
+  const { runtime, log, self, seeds, store, view, peers, catalog, recovery } = parts;
+  const { storedMembership, foundingZones } = parts;
   const isInSync = (): boolean => recovery.greeting.votes;
   let isClosed = false;
   const waiting = new WaitingNodes(runtime);
-  const proposer = new EpochProposer({ view, peers, storedMembership, incarnation });
+  const proposer = new EpochProposer(parts);
   recovery.onStoreReplaced(() => proposer.storeReplaced());
-  const worker = new MoveWorker(
-    {
-      storedMembership,
-      catalog,
-      antiEntropy,
-      hints,
-      pacer: parts.copier.intake.pacer,
-      store,
-      view,
-      peers,
-      catalogSync,
-      tokenSync,
-      runtime,
-      log,
-      kernel,
-      placement,
-      purges,
-      corruptRecords,
-      metrics,
-      isInSync,
-    },
-    () => isClosed,
-  );
+  const worker = new MoveWorker({ ...parts, isInSync }, () => isClosed);
 
   const obstacleOf = (): string | undefined => {
     if (!store.supports.handover)
@@ -100,24 +77,14 @@ export function startMoveParts(
     return { facts: ownFacts(), waiting: waiting.all, layout, catalog: catalog.digest, ...worker.state };
   };
   const membershipAdmin = new MembershipAdmin({
-    view,
-    peers,
-    keys,
-    catalog,
-    runtime,
-    dial,
+    ...parts,
     proposer,
     ownReport,
-    ownPlannedCopies: (move) => plannedCopiesFrom({ self, store, catalog }, view.current, move),
+    ownPlannedCopies: (move) => plannedCopiesFrom(parts, view.current, move),
   });
   foundingZones.start(membershipAdmin);
   const driver = new MoveDriver({
-    runtime,
-    view,
-    peers,
-    clocks,
-    storedMembership,
-    log,
+    ...parts,
     proposer,
     isNodeInSync: (nodeId) => (nodeId === self ? isInSync() : recovery.isInSyncOn('', nodeId)),
     reportsOf: (nodeIds) => membershipAdmin.reportsOf(nodeIds),
@@ -183,7 +150,7 @@ export function startMoveParts(
     },
     async announce() {
       if (view.standing !== 'waiting') return;
-      const started = new Announcer({ seeds, keys, log, runtime, dial });
+      const started = new Announcer(parts);
       announcer = started;
       announcements = tasksOf(runtime).every('join-announcement', ANNOUNCE_MS, () =>
         started.announce(ownFacts()),

@@ -10,6 +10,7 @@ import { PurgeAdoption } from '../../repair/anti-entropy/purge-adoption.ts';
 import { RepairPause } from '../../repair/anti-entropy/repair-pause.ts';
 import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.ts';
 import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.ts';
+import type { HealingPacer } from '../../repair/copying/healing-pacer.ts';
 import { RecordCopier } from '../../repair/copying/record-copier.ts';
 import { hintDelivery } from '../../repair/hints/hint-delivery.ts';
 import { HintRedirect } from '../../repair/hints/hint-redirect.ts';
@@ -29,6 +30,8 @@ import type { ReplicationContext } from './config.ts';
 
 export interface RepairParts {
   readonly copier: RecordCopier;
+  /** Is told of the clients' reads and writes, to which healing yields. */
+  readonly pacer: HealingPacer;
   /** The partition fingerprints that the divergence detector compares. Undefined if this node does not run it. */
   readonly fingerprints: FingerprintSource | undefined;
   readonly detector: DivergenceDetector | undefined;
@@ -52,61 +55,31 @@ export interface RepairParts {
 }
 
 export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
-  const { runtime, log, kernel, metrics, recorder, self, settings, secret, writeTimeoutMs, store } = parts;
-  const { lineage, lossStorage, holdsFile, diskMonitor, incarnation, view, peers, placement } = parts;
-  const { catalog, clocks, recovery, survey } = parts;
+  const { runtime, metrics, recorder, settings, store, lineage, holdsFile } = parts;
+  const { peers, catalog, clocks, recovery, survey } = parts;
   const { integrity, changeTracking } = store;
   let isClosed = false;
-  const copier = new RecordCopier({ runtime, store, peers, ...settings.healing, isClosed: () => isClosed });
+  const copier = new RecordCopier({ ...parts, ...settings.healing, isClosed: () => isClosed });
   peers.onHeartbeat((_, { healingRate }) => healingRate && copier.intake.rate.adopt(healingRate));
-  const watermarkSync = new WatermarkSync({ store, peers, log });
+  const watermarkSync = new WatermarkSync(parts);
   const changedPartitions = new ChangedPartitions(store, () => changeTracking.takeChanged());
   const corruptRecords: CorruptionRepair = new CorruptionRepair({
-    runtime,
-    store,
-    peers,
-    placement,
-    log,
+    ...parts,
     rate: copier.intake.rate,
     checkSuspects: () => scrubber.checkSuspects(),
     onPass: () => losses.update(),
   });
-  const losses = new LossRecorder({
-    incarnation,
-    peers,
-    recovery,
-    lossStorage,
-    log,
-    self,
-    clocks,
-    store,
-    kernel,
-    placement,
-    catalog,
-    lineage,
-    corruptRecords,
-  });
+  const losses = new LossRecorder({ ...parts, corruptRecords });
   parts.lineageChecks.witness = losses;
-  followPeerLosses({ peers, log }, losses);
+  followPeerLosses(parts, losses);
   const purges = new PurgeAdoption({
-    store,
-    peers,
-    placement,
+    ...parts,
     copier,
     corruptRecords,
     recoveryOrigins: () => lineage.recoveryOrigins,
   });
   const antiEntropy: AntiEntropy = new AntiEntropy({
-    store,
-    runtime,
-    log,
-    kernel,
-    placement,
-    metrics,
-    peers,
-    clocks,
-    holdsFile,
-    catalog,
+    ...parts,
     copier,
     purges,
     corruptRecords,
@@ -119,18 +92,14 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   });
   recovery.repairWith((partition, nodes) => antiEntropy.queue(partition, 'new-store', { nodes }));
   const hints = new HintedHandoff({
-    peers,
-    recorder,
-    runtime,
-    store,
-    log,
+    ...parts,
     copier,
     policy: settings.hints,
-    redirect: new HintRedirect({ store, peers, placement }),
+    redirect: new HintRedirect(parts),
     give: hintDelivery(peers, copier),
     nowMs: () => clocks.ownTrustedMs(),
     requestRepair: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
-    onCorruptRecords: (hint) => recordCorruptHint({ store, peers, placement, losses }, hint),
+    onCorruptRecords: (hint) => recordCorruptHint({ ...parts, losses }, hint),
     onUnreadable: () => tasksOf(runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });
   parts.peers.fitness.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
@@ -138,11 +107,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const detector =
     fingerprints &&
     new DivergenceDetector({
-      runtime,
-      store,
-      peers,
-      placement,
-      log,
+      ...parts,
       fingerprints,
       changedPartitions,
       status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
@@ -154,72 +119,18 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       },
     });
   const purger = new TombstonePurger({
-    runtime,
-    store,
-    kernel,
-    peers,
-    placement,
-    log,
-    writeTimeoutMs,
+    ...parts,
     purges,
     intervalMs: settings.tombstones.purgeIntervalMs,
     compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
     ended: (outcome) => metrics.purgeEnded(outcome),
   });
-  const scrubber = new Scrubber({
-    runtime,
-    clocks,
-    log,
-    ...settings.scrub,
-    store: integrity,
-  });
-  const proofs = new VerifiedTimes({
-    self,
-    runtime,
-    clocks,
-    store,
-    placement,
-    catalog,
-    view,
-    changedPartitions,
-  });
-  const proofExchange = new ProofExchange({
-    clocks,
-    placement,
-    store,
-    diskMonitor,
-    recovery,
-    runtime,
-    peers,
-    log,
-    proofs,
-    detector,
-    scrubber,
-    losses,
-  });
-  const verifier = new Verifier({
-    clocks,
-    placement,
-    catalog,
-    metrics,
-    writeTimeoutMs,
-    runtime,
-    store,
-    peers,
-    log,
-    proofExchange,
-  });
-  const trees = new MerkleTrees({ store, kernel, secret, options: settings.merkle });
-  const merkle = createMerkleService({
-    kernel,
-    metrics,
-    runtime,
-    store,
-    peers,
-    log,
-    trees,
-    exists: (partition) => catalog.exists(partition),
-  });
+  const scrubber = new Scrubber({ ...parts, ...settings.scrub, store: integrity });
+  const proofs = new VerifiedTimes({ ...parts, changedPartitions });
+  const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber, losses });
+  const verifier = new Verifier({ ...parts, proofExchange });
+  const trees = new MerkleTrees({ ...parts, options: settings.merkle });
+  const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
     isClosed = true;
     scrubber.close();
@@ -229,17 +140,18 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   };
   return {
     copier,
+    pacer: copier.intake.pacer,
     fingerprints,
     detector,
     changedPartitions,
     watermarkSync,
     corruptRecords,
     losses,
-    deepScans: new DeepScans({ self, runtime, store, diskMonitor, scrubber, corruptRecords }),
+    deepScans: new DeepScans({ ...parts, scrubber, corruptRecords }),
     purges,
     purger,
     antiEntropy,
-    repairPause: new RepairPause({ peers, log, antiEntropy }),
+    repairPause: new RepairPause({ ...parts, antiEntropy }),
     hints,
     scrubber,
     proofs,

@@ -2,29 +2,29 @@
 
 import { MendlogError } from '@mendlog/core';
 import { NO_VOTE } from '@mendlog/core/quorum';
-import type { Task } from '@mendlog/transport/tasks';
-import { tasksOf } from '@mendlog/transport/tasks';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { CatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
 import { CatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
 import { PartitionChanges } from '../../cluster/catalog/partition-changes.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
-import { NodeCoordinator } from '../../quorum/node-coordinator.ts';
-import { RangeCoordinator } from '../../quorum/range-coordinator.ts';
+import { KeyReads } from '../../quorum/key-reads.ts';
+import { QuorumWrites } from '../../quorum/quorum-writes.ts';
+import { RangeReads } from '../../quorum/range-reads.ts';
+import { TracedWork } from '../../quorum/traced-work.ts';
 import type { DropListener, ReplicaHooks, SerialPartitions } from '../extension-host.ts';
-import { nodeRecords } from '../node-records.ts';
-import { observedMetrics } from '../observed-calls.ts';
+import { type NodeRecords, nodeRecords } from '../node-records.ts';
 import { unservedSerialPartitions } from '../serial-partitions.ts';
-import type { Tails } from '../tails/tails.ts';
 import type { ClusterParts } from './cluster-parts.ts';
 import type { ReplicationContext } from './config.ts';
 import type { RepairParts } from './repair-parts.ts';
 
 export interface ServingParts {
-  readonly coordinator: NodeCoordinator;
+  readonly quorumWrites: QuorumWrites;
+  readonly keyReads: KeyReads;
   readonly changes: PartitionChanges;
-  readonly records: RecordService & Pick<Tails, 'tailUsage'>;
-  readonly ranges: RangeCoordinator;
+  readonly records: NodeRecords;
+  readonly ranges: RangeReads;
   readonly entries: CatalogProposer;
   readonly hooks: ReplicaHooks;
   readonly serial: () => SerialPartitions;
@@ -32,55 +32,29 @@ export interface ServingParts {
 }
 
 export function startServingParts(parts: ReplicationContext & ClusterParts & RepairParts): ServingParts {
-  const { runtime, log, kernel, observer, readRepair, readRepairChance, readTimeoutMs } = parts;
-  const { writeTimeoutMs, store, incarnation, peers, placement, catalog, clocks, recovery } = parts;
-  const { lineageChecks, antiEntropy, changedPartitions, load, levelOf, hints, survey } = parts;
-  const { corruptRecords } = parts;
-  const metrics = observedMetrics(parts.metrics, parts.copier.intake.pacer);
-  const coordinator = new NodeCoordinator({
-    placement,
-    recovery,
-    metrics,
-    levelOf,
-    readRepair,
-    readRepairChance,
-    writeTimeoutMs,
-    store,
-    hints,
-    runtime,
-    peers,
-    log,
-    incarnation,
-    readTimeoutMs,
+  const { runtime, log, store, catalog, recovery, lineageChecks, antiEntropy, changedPartitions, load } =
+    parts;
+  const traced = new TracedWork(runtime);
+  const keyReads = new KeyReads({ ...parts, traced });
+  const ranges = new RangeReads({ ...parts, keyReads });
+  const quorumWrites = new QuorumWrites({
+    ...parts,
+    traced,
+    keyReads,
     placedWrites: catalog.writes,
-    nowMs: () => clocks.stampMs(),
-    onAcknowledged: (nodeId, position) => lineageChecks.rollback.advance(nodeId, position),
+    rollback: lineageChecks.rollback,
     mayDiffer: (partitions) => antiEntropy.repairSoon(partitions, 'divergence'),
   });
-  load.follow(coordinator);
-  const ranges = new RangeCoordinator({
-    metrics,
-    levelOf,
-    readRepair,
-    runtime,
-    store,
-    kernel,
-    peers,
-    placement,
-    recovery,
-    log,
-    readRepairChance,
-    readTimeoutMs,
-    isBusy: load.isBusy,
-    keys: coordinator.keyReads,
-  });
-  const entries = new CatalogProposer({ runtime, catalog, peers, placement, incarnation, log, observer });
+  load.follow(quorumWrites.coordinator, keyReads.coordinator);
+  const entries = new CatalogProposer(parts);
   recovery.onStoreReplaced((nodeId) => {
-    for (const part of [entries, coordinator, ranges]) part.storeReplaced(nodeId);
+    entries.storeReplaced(nodeId);
+    quorumWrites.notify((writes) => writes.onStoreReplaced(nodeId));
+    for (const { coordinator } of [keyReads, ranges]) coordinator.onStoreReplaced(nodeId);
   });
   parts.view.onChange(() => {
-    coordinator.epochChanged();
-    ranges.epochChanged();
+    quorumWrites.notify((writes) => writes.onEpochChanged());
+    for (const { coordinator } of [keyReads, ranges]) coordinator.onEpochChanged();
     try {
       changedPartitions.touch(store.partitions().map(({ partition }) => partition));
     } catch (thrown) {
@@ -91,7 +65,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   catalog.onLearned(({ moved }) => {
     changedPartitions.touch(moved);
     for (const partition of moved) {
-      coordinator.moved(partition);
+      quorumWrites.notify((writes) => writes.onMoved(partition));
       // Records that only this node holds must reach the new replicas.
       if ((store.summary(partition)?.records ?? 0) === 0) continue;
       antiEntropy.queue(partition, 'divergence').catch((error: unknown) => {
@@ -105,40 +79,26 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const serial = (): SerialPartitions => served;
   parts.purger.fenceWithin((partition, counter) => served.removableTo(partition, counter));
   const records = nodeRecords({
+    ...parts,
     serial,
-    catalog,
-    survey,
-    runtime,
-    store,
-    corruptRecords,
-    placement,
-    peers,
-    recovery,
-    clocks,
-    writeTimeoutMs,
-    hints,
-    coordinator,
+    quorumWrites,
+    keyReads,
     ranges,
-    foundingZones: parts.foundingZones,
     appendOnce: (append, caller) => appendOnce(append, caller),
   });
   const changes = new PartitionChanges({
-    store,
-    catalog,
-    peers,
-    placement,
-    survey,
+    ...parts,
     entries,
     guard: serial,
-    reportHead: (partition) => coordinator.writes.reportHeads([partition])[0] ?? NO_VOTE,
+    reportHead: (partition) => quorumWrites.coordinator.reportHeads([partition])[0] ?? NO_VOTE,
   });
   const dropListeners: DropListener[] = [];
   const beforeForgetting: DropListener = async (partitions) => {
     for (const listener of dropListeners) await listener(partitions);
   };
   const tasks: Pick<Task, 'close'>[] = [
-    new CatalogSettler({ runtime, catalog, peers, log, changes }),
-    new CatalogCleaner({ runtime, catalog, peers, incarnation, log, beforeForgetting }),
+    new CatalogSettler({ ...parts, changes }),
+    new CatalogCleaner({ ...parts, beforeForgetting }),
   ];
   const hooks: ReplicaHooks = {
     limitPurges: (limit) => parts.purger.limitWith(limit),
@@ -152,5 +112,5 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     closeOnStop: (task) => void tasks.push(task),
   };
   const closeTasks = () => Promise.all(tasks.map((task) => task.close()));
-  return { coordinator, ranges, entries, changes, records, hooks, serial, closeTasks };
+  return { quorumWrites, keyReads, ranges, entries, changes, records, hooks, serial, closeTasks };
 }

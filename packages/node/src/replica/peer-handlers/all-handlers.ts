@@ -3,7 +3,6 @@
 import { handlersInEpoch } from '../../peers/epoch-calls.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { peer } from '../../protocol/peer-procedures.ts';
-import { observedHandlers } from '../observed-calls.ts';
 import type { Replica } from '../replica-lifecycle.ts';
 import { catalogHandlers } from './catalog-handlers.ts';
 import { historyHandlers } from './history-handlers.ts';
@@ -32,6 +31,5 @@ export function peerHandlers<More extends object>(
     ...jobHandlers(replica),
     ...membershipHandlers(replica),
   };
-  const observed = observedHandlers(handlers, replica.copier.intake.pacer);
-  return handlersInEpoch({ ...observed, ...ofExtensions }, replica.view, replica.extensionCalls);
+  return handlersInEpoch({ ...handlers, ...ofExtensions }, replica.view, replica.extensionCalls);
 }

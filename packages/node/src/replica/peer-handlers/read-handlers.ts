@@ -19,7 +19,7 @@ import { timeRangesOf } from '../../quorum/time-ranges.ts';
 import type { Replica } from '../replica-lifecycle.ts';
 
 export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
-  const { store, recovery, catalog } = replica;
+  const { store, recovery, catalog, pacer } = replica;
   const outline = (request: OutlineRequest & { readonly replicas: number }): Outline => {
     recovery.expectInSync(request.partition, request.replicas);
     return {
@@ -33,6 +33,7 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
   };
   return {
     keys({ packed, withRecords, replicas }) {
+      pacer.noteCall();
       const isInSyncOn = (partition: string, group: number) =>
         recovery.isInSyncHere(partition, replicas?.[group]);
       const groups = decodePacked(packed);
@@ -64,17 +65,20 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
       return packed === undefined ? { listings } : { listings, packed };
     },
     async pages({ partition, ranges, replicas }) {
+      pacer.noteCall();
       const check = () => recovery.expectInSync(partition, replicas);
       const { pages } = await serveRanges(replica, { ask: 'pages', partition, ranges }, check);
       return packPages(partition, pages);
     },
-    digests,
-    digestsOfEach: ({ requests }) =>
-      Promise.all(
-        requests.map((request) =>
-          digests(request).catch((thrown: unknown) => ({ error: toMendlogError(thrown).toShape() })),
-        ),
-      ),
+    digests(request) {
+      pacer.noteCall();
+      return digests(request);
+    },
+    digestsOfEach({ requests }) {
+      pacer.noteCall();
+      const failed = (thrown: unknown) => ({ error: toMendlogError(thrown).toShape() });
+      return Promise.all(requests.map((request) => digests(request).catch(failed)));
+    },
     async frames({ partition, versions, bytesMax }) {
       const { frames, unread, reached } =
         bytesMax === undefined

@@ -7,43 +7,36 @@ import { groupsOfWrite, packOutcomes } from '../../protocol/packed-writes.ts';
 import type { writeCalls } from '../../protocol/peer-calls/write-calls.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { Replica } from '../replica-lifecycle.ts';
-import { writeHere } from '../serial-partitions.ts';
 
-export function writeHandlers({
-  coordinator,
-  serial,
-  catalog,
-  store,
-  lineageChecks,
-}: Replica): Handlers<typeof writeCalls> {
+export function writeHandlers(replica: Replica): Handlers<typeof writeCalls> {
+  const { records, catalog, store, lineage, pacer } = replica;
+  const { coordinator } = replica.quorumWrites;
   const acknowledged = ({ added, trimmed, fenced, purged }: ApplyResult): Acknowledgement => ({
     added,
     trimmed,
     fenced,
     purged,
-    position: lineageChecks.position,
+    position: lineage.position,
   });
   return {
-    heads: ({ partitions }) => ({ heads: coordinator.writes.reportHeads(partitions) }),
+    heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
     write: async ({ consistency, order, byToken, ...write }, caller) =>
       packOutcomes(
-        await writeHere(
-          { coordinator, serial },
-          groupsOfWrite(write),
-          { level: consistency, order, byToken },
-          caller,
-        ),
+        await records.coordinate(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
       ),
     trim: (trim) => adoptTrim(store, trim),
     retriedAppends: ({ partition }) => ({ packed: store.retriedAppends(partition) }),
-    // @mutation acknowledged-before-flush
-    store: ({ packed, source, replicas }) =>
-      source === undefined
+    store({ packed, source, replicas }) {
+      pacer.noteCall(packed.length);
+      // @mutation acknowledged-before-flush
+      return source === undefined
         ? catalog.writes.apply(decodePacked(packed), [], replicas).then(acknowledged)
-        : store.apply(decodePacked(packed), [], source),
+        : store.apply(decodePacked(packed), [], source);
+    },
     async propose({ packed, replicas }) {
+      pacer.noteCall(packed.length);
       const groups = decodePacked(packed);
-      if (!coordinator.writes.accepts(groups)) return { stored: undefined };
+      if (!coordinator.accepts(groups)) return { stored: undefined };
       return { stored: acknowledged(await catalog.writes.apply(groups, [], replicas)) };
     },
   };

@@ -16,7 +16,7 @@ import type { AppRouter, NodeCalls } from '../../../src/process/all-calls.ts';
 import { createNode } from '../../../src/process/create-node.ts';
 import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.ts';
 import { abandonmentOf, RequestCaller } from '../../../src/protocol/request-caller.ts';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
+import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 const LISTEN = '127.0.0.1:0';
 let cluster: BareCluster;
@@ -52,7 +52,7 @@ afterEach(() => {
 /** Writes that a coordinator has got, each held until nobody waits for it. */
 function heldWrites(): Caller[] {
   const callers: Caller[] = [];
-  vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
+  vi.spyOn(QuorumWrites.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
     callers.push(caller ?? NO_DEADLINE);
     await new Promise<void>((resolve) => caller?.signal?.addEventListener('abort', () => resolve()));
     return groups.map(() => refusedWrite(requestAbandoned()));

@@ -13,7 +13,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createNode } from '../../../src/process/create-node.ts';
 import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.ts';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
+import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 const VALUE = Buffer.from('x');
 /** The maximum number of requests that a client has in flight to one node. */
@@ -41,7 +41,7 @@ afterEach(() => {
 function held(): { requests: number; letGo: () => void } {
   const { promise: isFree, resolve: letGo } = Promise.withResolvers<void>();
   const state = { requests: 0, letGo };
-  vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
+  vi.spyOn(QuorumWrites.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
     // The client expects the counters of later requests to be higher.
     const firstCounter = ++state.requests * LIMITS.batchRecordsMax;
     const gone = new Promise<void>((resolve) => caller?.signal?.addEventListener('abort', () => resolve()));
@@ -162,7 +162,7 @@ describe('overload', () => {
 
   function busy(times = Number.POSITIVE_INFINITY): { requests: number } {
     const state = { requests: 0 };
-    const spy = vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(async (groups) => {
+    const spy = vi.spyOn(QuorumWrites.prototype, 'write').mockImplementation(async (groups) => {
       state.requests++;
       if (state.requests >= times) spy.mockRestore();
       return groups.map(() => refusedWrite(BUSY));

@@ -8,7 +8,7 @@ import { all } from '@mendlog/test-support/collect';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.ts';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
+import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 let cluster: BareCluster;
 let client: Client;
@@ -20,14 +20,14 @@ beforeAll(async () => {
 afterEach(() => void vi.restoreAllMocks());
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-const { write } = NodeCoordinator.prototype;
+const { write } = QuorumWrites.prototype;
 const UNKNOWN = { code: 'WRITE_TIMEOUT' };
 
 /** Makes the next writes to a partition fail on their coordinator, which stores nothing. */
 function failWrites(partition: string, count: number, code: 'WRITE_TIMEOUT' | 'DISK_FULL' = 'WRITE_TIMEOUT') {
   let left = count;
-  return vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(function (
-    this: NodeCoordinator,
+  return vi.spyOn(QuorumWrites.prototype, 'write').mockImplementation(function (
+    this: QuorumWrites,
     groups,
     ...rest
   ) {

@@ -17,7 +17,7 @@ import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
 import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.ts';
 import { stateKeyOf } from '../../../src/quorum/key-register.ts';
-import { NodeCoordinator } from '../../../src/quorum/node-coordinator.ts';
+import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 const SECRET = 'hunter2hunter2';
 const lines = (count: number) =>
@@ -267,9 +267,9 @@ const LEFT_IN_REGISTER: Record<string, (cluster: BareCluster, app: Partition<unk
     },
     'a batch that was decided, but not published': async (cluster, app) => {
       await app.append('kept');
-      const { write } = NodeCoordinator.prototype;
-      using failing = vi.spyOn(NodeCoordinator.prototype, 'write');
-      failing.mockImplementation(async function (this: NodeCoordinator, groups, how, caller) {
+      const { write } = QuorumWrites.prototype;
+      using failing = vi.spyOn(QuorumWrites.prototype, 'write');
+      failing.mockImplementation(async function (this: QuorumWrites, groups, how, caller) {
         if (!how.areDecided) return await write.call(this, groups, how, caller);
         return groups.map(() => refusedWrite(new MendlogError('WRITE_TIMEOUT', 'planted')));
       });

@@ -2,7 +2,6 @@
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import { coordinatorAmong } from '../../../peers/choose-coordinator.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.ts';
 import { treePair } from '../../../repair/merkle-view/tree-pair.ts';
@@ -77,7 +76,7 @@ export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
   const calls = (): ReplicaCalls['proof'] => {
     const able = peers.nodeIds.filter((node) => peers.isAlive(node));
-    const node = coordinatorAmong(peers, able);
+    const node = peers.fitness.coordinatorAmong(able);
     if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node can be reached');
     return nodes.callTo(node).proof;
   };

@@ -120,6 +120,7 @@ export class MergedReads {
     const { collector } = this.#request;
     const packed = packItems(partition, frames);
     collector.add(packed, this.#compiledFor(partition).match(packed, { window: collector.goal.window }));
+    this.#parts.pacer.noteCall();
     this.#parts.metrics.filtered('merged', packed.bytes.length);
   }
 }

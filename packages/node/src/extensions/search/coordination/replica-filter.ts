@@ -20,7 +20,7 @@ import type { Uses } from '../../../replica/extension-host.ts';
 import type { ScanHelper, ScanResult } from '../scan-helper.ts';
 
 export interface ReplicaFilterOptions
-  extends Uses<'runtime' | 'metrics' | 'readTimeoutMs' | 'store' | 'load'> {
+  extends Uses<'runtime' | 'metrics' | 'pacer' | 'readTimeoutMs' | 'store' | 'load'> {
   readonly matcher: Matcher;
   readonly scanHelper?: ScanHelper | undefined;
 }
@@ -64,8 +64,8 @@ export class ReplicaFilter {
     return this.#options.store.readRange(partition, range, LIMITS.batchBytesTarget).frames;
   }
 
-  withMetrics(metrics: ReplicaFilterOptions['metrics']): ReplicaFilter {
-    return new ReplicaFilter({ ...this.#options, metrics });
+  reportingTo(reports: Uses<'metrics' | 'pacer'>): ReplicaFilter {
+    return new ReplicaFilter({ ...this.#options, ...reports });
   }
 
   /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
@@ -189,8 +189,10 @@ export class ReplicaFilter {
       const step = work.next(awaited);
       this.#workedMs = this.#options.runtime.now();
       if (step.done === true) return step.value;
-      if (typeof step.value === 'number') this.#options.metrics.filtered('replica', step.value);
-      else awaited = await step.value;
+      if (typeof step.value === 'number') {
+        this.#options.pacer.noteCall();
+        this.#options.metrics.filtered('replica', step.value);
+      } else awaited = await step.value;
       if (this.#isSliceOver || caller.isCancelled) await this.turn(caller);
     }
   }

@@ -50,11 +50,11 @@ export class SearchCoordinator {
    * records that need a range read.
    */
   forWarmUp(): SearchCoordinator {
-    const metrics = { searched() {}, filtered() {} };
-    const replicaFilter = this.#parts.replicaFilter.withMetrics(metrics);
+    const reports = { metrics: { searched() {}, filtered() {} }, pacer: { noteCall() {} } };
+    const replicaFilter = this.#parts.replicaFilter.reportingTo(reports);
     return new SearchCoordinator({
       ...this.#parts,
-      metrics,
+      ...reports,
       replicaFilter,
       ranges: { read: async () => [] },
       entries: undefined,
@@ -103,7 +103,7 @@ export class SearchCoordinator {
    * exist. Rejects like a range read, and with BAD_REQUEST for an invalid query.
    */
   async search(request: SearchRequest, partitionsOf: () => Promise<readonly string[]>): Promise<string[]> {
-    const { runtime, metrics } = this.#parts;
+    const { runtime, metrics, pacer } = this.#parts;
     const startedMs = runtime.now();
     this.#hasSearched = true;
     this.#running++;
@@ -117,6 +117,7 @@ export class SearchCoordinator {
       throw thrown;
     } finally {
       this.#running--;
+      pacer.noteCall();
     }
   }
 }

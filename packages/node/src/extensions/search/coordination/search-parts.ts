@@ -7,7 +7,7 @@ import type { SearchPeers } from '../peer-calls.ts';
 import type { ReplicaFilter } from './replica-filter.ts';
 
 export interface SearchParts
-  extends Uses<'runtime' | 'log' | 'kernel' | 'metrics' | 'readTimeoutMs'>,
+  extends Uses<'runtime' | 'log' | 'kernel' | 'metrics' | 'pacer' | 'readTimeoutMs'>,
     Uses<'placement' | 'catalog' | 'ranges' | 'survey'> {
   readonly matcher: Matcher;
   /** Lists a partition's keys, if the storage engine can. */

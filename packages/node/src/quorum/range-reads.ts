@@ -1,11 +1,13 @@
-/** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
+/** Reads ranges from a quorum. Core's RangeReadCoordinator decides, and this file does its I/O: replicas, read repair and timers. */
 
-import { decodeItems, LIMITS } from '@mendlog/core';
+import { decodeItems, LIMITS, MendlogError, type VersionRange } from '@mendlog/core';
 import {
   exclusionFor,
+  levelText,
   type RangeQuery,
-  type RangeReadCoordinator,
+  RangeReadCoordinator,
   type RangeReadPorts,
+  type RangeReadResult,
   type RangeResponse,
   requestAbandoned,
 } from '@mendlog/core/quorum';
@@ -18,32 +20,90 @@ import type { Placement } from '../peers/placement.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
 import { unpackPages } from '../protocol/packed-pages.ts';
 import { serveRanges } from '../protocol/range-server.ts';
-import { timeLeftMs } from '../protocol/request-caller.ts';
+import type { LevelOf, ReadOutcome, RequestedLevel } from '../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.ts';
+import type { HealingPacer } from '../repair/copying/healing-pacer.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
 import { sendReadRepair } from '../repair/send-read-repairs.ts';
 import type { RequestSettings } from '../settings/node-settings.ts';
+import type { ForegroundLoad } from './foreground-load.ts';
+import type { KeyReads } from './key-reads.ts';
 import { replicaPorts } from './replica-ports.ts';
 import { sharingDigestCalls } from './shared-digests.ts';
 
-export interface RangeReadAdapterOptions
-  extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'>,
+export interface RangeReadsOptions
+  extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepair' | 'readRepairChance'>,
     CommonParts<'runtime' | 'log' | 'kernel' | 'store'> {
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'fitness' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
-  readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
-  /** Whether this node is overloaded, in which case reads skip their background comparison of all replicas. */
-  readonly isBusy: () => boolean;
+  readonly metrics: Pick<ReplicationMetrics, 'read' | 'readRepair'>;
+  readonly pacer: Pick<HealingPacer, 'noteCall'>;
+  /** While this node is busy, reads skip their background comparison of all replicas. */
+  readonly load: Pick<ForegroundLoad, 'isBusy'>;
+  readonly keyReads: Pick<KeyReads, 'coordinator'>;
+  readonly levelOf: LevelOf;
+}
+
+export class RangeReads {
+  readonly coordinator: RangeReadCoordinator;
+  readonly #options: RangeReadsOptions;
+
+  constructor(options: RangeReadsOptions) {
+    this.#options = options;
+    const ports = rangeReadPorts(options, () => this.coordinator);
+    this.coordinator = new RangeReadCoordinator(ports, options.keyReads.coordinator);
+  }
+
+  /**
+   * Returns one outcome per range, in order. Rejects with UNAVAILABLE, READ_TIMEOUT, OVERLOADED or TOO_LARGE,
+   * and with REQUEST_TIMEOUT if the caller has cancelled.
+   */
+  async read(
+    partition: string,
+    ranges: readonly VersionRange[],
+    level: RequestedLevel,
+    caller: RequestCaller = LOCAL_CALLER,
+  ): Promise<ReadOutcome[]> {
+    const { metrics, pacer, levelOf, readRepair: repair } = this.#options;
+    const consistency = levelOf(partition, level);
+    const startedMs = this.#options.runtime.now();
+    const counted = { level: levelText(consistency), reads: ranges.length };
+    const result = await this.#result({ partition, ranges, level: consistency, repair }, caller);
+    pacer.noteCall();
+    if (!result.ok) {
+      // Ranges that were too large for one response are requested again, and counted then.
+      if (result.error.code !== 'TOO_LARGE') metrics.read([{ result: 'failed', ...counted }], 0);
+      throw MendlogError.fromShape(result.error);
+    }
+    metrics.read([{ result: 'answered', ...counted }], (this.#options.runtime.now() - startedMs) / 1000);
+    return [...result.outcomes];
+  }
+
+  #result(
+    request: Parameters<RangeReadCoordinator['submit']>[0],
+    caller: RequestCaller,
+  ): Promise<RangeReadResult> {
+    return new Promise((resolve) => {
+      let signal: Cancellation | undefined;
+      const cancel = () => this.coordinator.cancel(read);
+      const read = this.coordinator.submit({ caller, ...request }, (result) => {
+        signal?.removeEventListener('abort', cancel);
+        resolve(result);
+      });
+      // A read that has already finished needs no abort listener.
+      if (!this.coordinator.isInFlight(read)) return;
+      signal = caller.cancellation;
+      signal?.addEventListener('abort', cancel);
+    });
+  }
 }
 
 /**
  * Implements RangeReadPorts for this node. `reads` is a getter, because the state machine is created after its ports.
  */
-export function rangeReadPorts(
-  options: RangeReadAdapterOptions,
-  reads: () => RangeReadCoordinator,
-): RangeReadPorts {
-  const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, isBusy } =
+function rangeReadPorts(options: RangeReadsOptions, reads: () => RangeReadCoordinator): RangeReadPorts {
+  const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, load } =
     options;
   const running = new Map<number, { readonly slow: Task; readonly end: Timer }>();
   const calls = new Map<number, Abandonment>();
@@ -135,6 +195,6 @@ export function rangeReadPorts(
       }),
     drop: (ask) => calls.get(ask)?.abandon(requestAbandoned()),
     repairs: () => metrics.readRepair(),
-    comparesAll: () => runtime.random() < readRepairChance && !isBusy(),
+    comparesAll: () => runtime.random() < readRepairChance && !load.isBusy(),
   };
 }

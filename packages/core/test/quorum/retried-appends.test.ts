@@ -5,7 +5,9 @@ import { TAG_BYTES } from '../../src/digest/kernel.ts';
 import type { KeyState } from '../../src/protocol/key-claims.ts';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
 import type { Level } from '../../src/quorum/consistency-levels.ts';
-import { Coordinator } from '../../src/quorum/coordinator.ts';
+import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
+import { AppendDeduplication } from '../../src/quorum/writes/append-deduplication.ts';
+import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
 import type { WriteOutcome } from '../../src/quorum/writes/write-request.ts';
 import { encodeDraft, encodeFrame } from '../../src/record/record.ts';
 import { utf8, version } from '../support/bytes.ts';
@@ -18,9 +20,15 @@ const appendOf = (attempt: number, value = 'x') =>
 const plain = (...values: string[]) =>
   values.map((value) => packItems('p', [encodeDraft({ value: utf8(value) })]));
 
+function coordinatorOn(ports: { writes: HeldWritePorts; reads: HeldReadPorts }) {
+  const [writes, reads] = [new WriteCoordinator(ports.writes), new KeyReadCoordinator(ports.reads)];
+  const appends = new AppendDeduplication(writes, reads, (partition) => ports.writes.replicaSet(partition));
+  return { writes, reads, write: appends.write.bind(appends) };
+}
+
 function setUp() {
   const ports = { writes: new HeldWritePorts(), reads: new HeldReadPorts() };
-  const coordinator = new Coordinator(ports);
+  const coordinator = coordinatorOn(ports);
   const writes = new WriteEvents(ports.writes, coordinator.writes);
   const reads = new ReadEvents(ports.reads, coordinator.reads);
   const write = (groups: readonly PackedGroup[], level: Level = 'QUORUM') => {
@@ -232,7 +240,7 @@ describe('coordinator: groups of one request', () => {
 
   test('coordinator: a request with no groups or no keys returns immediately', () => {
     const { write } = setUp();
-    const coordinator = new Coordinator({ writes: new HeldWritePorts(), reads: new HeldReadPorts() });
+    const coordinator = coordinatorOn({ writes: new HeldWritePorts(), reads: new HeldReadPorts() });
     let answered = 0;
     coordinator.write({ groups: [], levelOf: () => 'ONE' }, (outcomes) => {
       answered += 1 + outcomes.length;

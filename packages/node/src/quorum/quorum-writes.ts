@@ -1,4 +1,4 @@
-/** The I/O ports of core's write coordination: requests to peers, the local store and timers. */
+/** Writes to a quorum. Core's WriteCoordinator decides, and this file does its I/O: peers, the local store and timers. */
 
 import {
   type ApplyResult,
@@ -9,21 +9,37 @@ import {
   toMendlogError,
   viewOrEncodePacked,
 } from '@mendlog/core';
-import { type Coordinator, isRepeatableWrite, type WritePorts } from '@mendlog/core/quorum';
+import {
+  AppendDeduplication,
+  headInRefusal,
+  isRepeatableWrite,
+  levelText,
+  WriteCoordinator,
+  type WriteLevel,
+  type WriteOptions,
+  type WriteOutcome,
+  type WritePorts,
+} from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.ts';
+import type { Clocks } from '../peers/clocks.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Placement } from '../peers/placement.ts';
-import type { Acknowledgement, RunPosition } from '../protocol/heartbeat-messages.ts';
-import { timeLeftMs } from '../protocol/request-caller.ts';
+import type { CountedWrites, ReplicationMetrics } from '../ports/metrics.ts';
+import type { Acknowledgement } from '../protocol/heartbeat-messages.ts';
+import type { LevelOf } from '../protocol/record-service.ts';
+import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.ts';
 import { adoptTrim } from '../repair/anti-entropy/adopt-trim.ts';
+import type { HealingPacer } from '../repair/copying/healing-pacer.ts';
 import type { HintedHandoff } from '../repair/hints/hinted-handoff.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
+import type { RollbackDetector } from '../repair/recovery/rollback-detector.ts';
+import type { KeyReads } from './key-reads.ts';
 import { replicaPorts } from './replica-ports.ts';
 import type { TracedWork } from './traced-work.ts';
 
-export interface WriteAdapterOptions {
+export interface QuorumWritesOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   /** Stores the writes coordinated by this node. */
@@ -36,17 +52,18 @@ export interface WriteAdapterOptions {
   readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;
   readonly log: Log;
   readonly incarnation: string;
-  /** The clock for record timestamps. */
-  readonly nowMs: () => number;
+  readonly clocks: Pick<Clocks, 'stampMs'>;
+  readonly metrics: Pick<ReplicationMetrics, 'wrote'>;
+  readonly pacer: Pick<HealingPacer, 'noteCall'>;
+  /** Looks up the earlier attempts of retried appends. */
+  readonly keyReads: { readonly coordinator: Pick<KeyReads['coordinator'], 'submit'> };
+  readonly levelOf: LevelOf;
   readonly writeTimeoutMs: number;
   /** Schedules a comparison of these partitions' replicas. */
   readonly mayDiffer: (partitions: readonly string[]) => void;
   readonly traced: TracedWork;
-  /**
-   * Receives the store position that a peer reports with an acknowledgement, which later reveals if its store is rolled
-   * back.
-   */
-  readonly onAcknowledged?: (nodeId: string, position: RunPosition | undefined) => void;
+  /** Is told the store position that a peer acknowledges, which later reveals if its store is rolled back. */
+  readonly rollback: Pick<RollbackDetector, 'advance'>;
 }
 
 /** The time after which a group commit is slow: its counter round asks all replicas, and the next commit may begin. */
@@ -56,33 +73,83 @@ const RESUME_MS = 20;
 
 /** A replica's response to a write: its result, its failure, or undefined if it refused a fast-path write. */
 type StoreOutcome = ApplyResult | MendlogError | undefined;
-type Writes = Coordinator['writes'];
-type PeerCalls = ReturnType<WriteAdapterOptions['peers']['connectionTo']>['call']['peer'];
+type PeerCalls = ReturnType<QuorumWritesOptions['peers']['connectionTo']>['call']['peer'];
+
+export class QuorumWrites {
+  /** Also responds to the counter rounds and fast-path writes of peers. */
+  readonly coordinator: WriteCoordinator;
+  readonly #options: QuorumWritesOptions;
+  readonly #appends: AppendDeduplication;
+  #onIdle: (() => void) | undefined;
+
+  constructor(options: QuorumWritesOptions) {
+    this.#options = options;
+    const ports = writePorts(
+      options,
+      () => this.coordinator,
+      () => this.#checkIdle(),
+    );
+    this.coordinator = new WriteCoordinator(ports);
+    this.#appends = new AppendDeduplication(this.coordinator, options.keyReads.coordinator, ports.replicaSet);
+  }
+
+  /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
+  write(
+    groups: readonly PackedGroup[],
+    { level, order, byToken, areErasers, areDecided, isAdmitted, settles }: WriteOptions,
+    caller: RequestCaller = LOCAL_CALLER,
+  ): Promise<WriteOutcome[]> {
+    const { runtime, metrics, pacer, traced } = this.#options;
+    const startedMs = runtime.now();
+    const levelOf = (partition: string) => this.#options.levelOf(partition, level);
+    const request = { groups, order, byToken, areErasers, areDecided, isAdmitted, settles, caller, levelOf };
+    traced.note(buffersOf(groups), caller.traceparent);
+    return new Promise((resolve) => {
+      this.#appends.write(request, (outcomes) => {
+        if (!settles) {
+          const counts = countWrites(groups, outcomes, levelOf);
+          pacer.noteCall(counts.reduce((sum, { bytes }) => sum + bytes, 0));
+          metrics.wrote(counts, (runtime.now() - startedMs) / 1000);
+        }
+        resolve(outcomes);
+      });
+    });
+  }
+
+  /** Tells the coordinator of a change in the cluster, which may end writes in flight. */
+  notify(change: (coordinator: WriteCoordinator) => void): void {
+    change(this.coordinator);
+    this.#checkIdle();
+  }
+
+  /** Rejects queued and new writes. Resolves when writes in flight have ended and their hints are stored. */
+  async close(): Promise<void> {
+    this.coordinator.close();
+    await new Promise<void>((resolve) => {
+      this.#onIdle = resolve;
+      this.#checkIdle();
+    });
+  }
+
+  #checkIdle(): void {
+    if (this.coordinator.isIdle) this.#onIdle?.();
+  }
+}
+
+const buffersOf = (groups: readonly PackedGroup[]): ArrayBufferLike[] =>
+  groups.map(({ bytes }) => bytes.buffer);
 
 /**
  * Implements WritePorts for this node. `writes` is a getter, because the state machine is created after its ports.
  * `afterEvent` is called after each response or timer that the state machine has handled.
  */
-export function writePorts(
-  options: WriteAdapterOptions,
-  writes: () => Writes,
+function writePorts(
+  options: QuorumWritesOptions,
+  writes: () => WriteCoordinator,
   afterEvent: () => void,
 ): WritePorts {
-  const {
-    store,
-    placedWrites,
-    runtime,
-    peers,
-    placement,
-    recovery,
-    hints,
-    log,
-    incarnation,
-    nowMs,
-    writeTimeoutMs,
-    mayDiffer,
-    traced,
-  } = options;
+  const { store, placedWrites, runtime, peers, placement, recovery, hints, log } = options;
+  const { incarnation, clocks, writeTimeoutMs, mayDiffer, traced } = options;
   const tasks = tasksOf(runtime);
   const running = new Map<number, Timer[]>();
   const setTimer = (commit: number, end: () => void, delayMs: number): void => {
@@ -109,7 +176,6 @@ export function writePorts(
     });
     return input;
   };
-  const buffersOf = (groups: readonly PackedGroup[]) => groups.map(({ bytes }) => bytes.buffer);
   /** Passes a response to the coordinator. Call it outside a `try`, or the coordinator's errors count as the replica's. */
   const report = (commit: number, node: string, outcome: StoreOutcome) => {
     if (outcome === undefined) writes().onFastPathRefused(commit, node);
@@ -132,7 +198,7 @@ export function writePorts(
       const stored = await traced.run('store', { node, parts: () => buffersOf(groups) }, (traceparent) =>
         send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
       );
-      options.onAcknowledged?.(node, stored?.position);
+      options.rollback.advance(node, stored?.position);
       outcome = stored;
     } catch (thrown) {
       outcome = toMendlogError(thrown);
@@ -172,7 +238,7 @@ export function writePorts(
     replicaSet: (partition) => placement.replicaSet(partition),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     storedHead: (partition) => store.head(partition),
-    nowMs,
+    nowMs: () => clocks.stampMs(),
     elapsedMs: () => runtime.now(),
     schedule: () => void runtime.setImmediate(() => writes().pump()),
     startTimer(commit, what) {
@@ -235,4 +301,29 @@ export function writePorts(
       });
     },
   };
+}
+
+function countWrites(
+  groups: readonly PackedGroup[],
+  outcomes: readonly WriteOutcome[],
+  levelOf: (partition: string) => WriteLevel,
+): CountedWrites[] {
+  const counts: CountedWrites[] = [];
+  for (const [i, { partition, ends, bytes }] of groups.entries()) {
+    const outcome = outcomes[i];
+    // A refusal for a head limit is not counted, because the client sends the group again with a new limit.
+    if (outcome?.ok === false && headInRefusal(outcome.error) !== undefined) continue;
+    const level = levelText(outcome?.ok === true ? outcome.level : levelOf(partition));
+    const result =
+      outcome?.ok === true ? 'acknowledged' : outcome?.error.code === 'WRITE_TIMEOUT' ? 'unknown' : 'refused';
+    let count = counts.find((one) => one.result === result && one.level === level);
+    if (count === undefined) {
+      count = { result, level, groups: 0, records: 0, bytes: 0 };
+      counts.push(count);
+    }
+    count.groups++;
+    count.records += ends.length;
+    count.bytes += bytes.length;
+  }
+  return counts;
 }

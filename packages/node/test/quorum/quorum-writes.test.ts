@@ -8,14 +8,19 @@ import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.ts';
-import { NodeCoordinator } from '../../src/quorum/node-coordinator.ts';
+import { QuorumWrites } from '../../src/quorum/quorum-writes.ts';
+import { TracedWork } from '../../src/quorum/traced-work.ts';
 import { idleFitness } from '../support/idle-fitness.ts';
 import { staticView } from '../support/static-view.ts';
 
 /** Two peers that appear alive but refuse connections. */
-function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}): NodeCoordinator {
+function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}): QuorumWrites {
   const store = completeStore(new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf }));
-  return new NodeCoordinator({
+  return new QuorumWrites({
+    traced: new TracedWork(systemRuntime),
+    keyReads: { coordinator: { submit() {} } },
+    pacer: { noteCall() {} },
+    rollback: { advance() {} },
     store,
     placedWrites: store,
     peers: {
@@ -29,18 +34,15 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
       },
     },
     runtime: systemRuntime,
-    recovery: { isInSyncOn: () => true, isInSyncHere: () => true },
-    placement: { replicaSet: () => PRIMARIES, replicasCounted: () => 0, counted: () => 0 },
+    recovery: { isInSyncOn: () => true },
+    placement: { replicaSet: () => PRIMARIES, replicasCounted: () => 0 },
     hints: { keep: async () => {}, reserve() {}, release() {}, noteStored() {} },
-    metrics: { wrote() {}, read() {}, readRepair() {} },
+    metrics: { wrote() {} },
     log: silentLog,
     incarnation: version(1, 9).origin,
-    nowMs: () => Date.now(),
+    clocks: { stampMs: () => Date.now() },
     writeTimeoutMs: 5000,
-    readTimeoutMs: 5000,
     levelOf: (_, level) => level ?? 'QUORUM',
-    readRepair: 'blocking',
-    readRepairChance: 0,
     mayDiffer() {},
   });
 }
@@ -48,8 +50,8 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
 const PRIMARIES = ['n1', 'n2', 'n3'];
 const group = () => packItems('p', [encodeDraft({ value: Buffer.from('x') })]);
 
-describe('node coordinator', () => {
-  test('node coordinator: a write fails with UNAVAILABLE if peers die between the liveness check and the request', async () => {
+describe('quorum writes', () => {
+  test('quorum writes: a write fails with UNAVAILABLE if peers die between the liveness check and the request', async () => {
     const coordinator = coordinatorOf();
     expect(await coordinator.write([group()], {})).toMatchObject([
       { ok: false, error: { code: 'UNAVAILABLE' } },
@@ -57,7 +59,7 @@ describe('node coordinator', () => {
     await coordinator.close();
   });
 
-  test('node coordinator: close() completes when the counter round in flight finds no majority', async () => {
+  test('quorum writes: close() completes when the counter round in flight finds no majority', async () => {
     let closed: Promise<void> | undefined;
     const coordinator = coordinatorOf({
       onConnect() {
@@ -70,7 +72,7 @@ describe('node coordinator', () => {
     expect(await coordinator.write([group()], {})).toMatchObject([{ ok: false, error: { code: 'CLOSED' } }]);
   });
 
-  test('node coordinator: if peers die after a write is sent, it is kept locally and its outcome is unknown', async () => {
+  test('quorum writes: if peers die after a write is sent, it is kept locally and its outcome is unknown', async () => {
     const coordinator = coordinatorOf();
     const outcomes = await coordinator.write([group()], { order: 'causal' });
     expect(outcomes).toMatchObject([

@@ -11,7 +11,7 @@ import type { Change } from '../src/mutations/mutation.ts';
 import { MUTATIONS } from '../src/mutations/mutation-list.ts';
 import { SCRIPTS } from '../src/scripts/script-list.ts';
 
-const modules = ['client', 'core', 'node', 'query', 'storage', 'transport'].flatMap((name) => {
+const modules = ['client', 'core', 'engine', 'node', 'query', 'storage', 'transport'].flatMap((name) => {
   const src = join(import.meta.dirname, '../..', name, 'src');
   return readdirSync(src, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))

@@ -19,6 +19,15 @@ const refuse =
   (status: number): Respond =>
   (response) =>
     response.writeHead(status).end('<Error><Code>Refused</Code></Error>');
+const reset: Respond = (response) => response.socket?.destroy();
+const page =
+  (keys: string, rest: string): Respond =>
+  (response) => {
+    const contents = [...keys].map((key) => `<Contents><Key>${key}</Key><Size>1</Size></Contents>`);
+    response.end(`<ListBucketResult>${rest}${contents.join('')}</ListBucketResult>`);
+  };
+const [LAST, TRUNCATED] = ['<IsTruncated>false</IsTruncated>', '<IsTruncated>true</IsTruncated>'];
+const withToken = (token: string) => `${TRUNCATED}<NextContinuationToken>${token}</NextContinuationToken>`;
 const cut: Respond = (response) =>
   response.writeHead(200, { 'content-length': 5 }).write('he', () => response.socket?.end());
 
@@ -33,7 +42,9 @@ async function startServer(script: Respond[], config = '') {
     `${folder.path}/none`,
   );
   const regions: unknown[] = [];
+  const positions: unknown[] = [];
   const server = createServer((request, response) => {
+    positions.push(request.url?.match(/(marker|token)=\w+/)?.[0]);
     regions.push(request.headers.authorization?.split('/')[2]);
     const respond = script.shift() ?? (() => response.end(request.method === 'GET' ? 'hello' : ''));
     request.resume().on('end', () => respond(response));
@@ -45,6 +56,7 @@ async function startServer(script: Respond[], config = '') {
     options,
     store,
     regions,
+    positions,
     [Symbol.dispose]() {
       store[Symbol.dispose]();
       server.close();
@@ -60,13 +72,15 @@ test('S3: a range may come with the checksum of the whole object', async () => {
   expect(new TextDecoder().decode(await s3.store.getStart('a', 2))).toBe('he');
 });
 
-test('S3: a download survives throttling and a dropped connection', async () => {
-  using s3 = await startServer([refuse(429), refuse(503), cut]);
+test('S3: a download survives throttling, errors of the server and dropped connections', async () => {
+  using s3 = await startServer([refuse(429), refuse(503), refuse(502), refuse(504), reset, cut]);
   expect(new TextDecoder().decode(await s3.store.get('a'))).toBe('hello');
 });
 
 test.for([
   [429, 'UNREACHABLE', 7],
+  [500, 'UNREACHABLE', 7],
+  [501, 'UNREACHABLE', 1],
   [403, 'BAD_CONFIG', 1],
 ] as const)(
   'S3: a persistent status %i fails with %s after %i attempts',
@@ -76,6 +90,23 @@ test.for([
     expect(s3.regions).toHaveLength(attempts);
   },
 );
+
+test('S3: a listing continues by token, or after the last key, and repeats only the page that failed', async () => {
+  const pages = [page('ab', withToken('t1')), page('', withToken('t2')), refuse(500), page('c', TRUNCATED)];
+  using s3 = await startServer([...pages, page('d', TRUNCATED), page('e', LAST)]);
+  expect([...(await s3.store.list('')).keys()]).toEqual([...'abcde']);
+  expect(s3.positions).toEqual([undefined, 'token=t1', 'token=t2', 'token=t2', 'marker=c', 'marker=d']);
+});
+
+test.for([
+  ['repeats its page', page('ab', TRUNCATED)],
+  ['repeats its token', page('ab', withToken('t1'))],
+  ['gives neither a token nor a key', page('', TRUNCATED)],
+] as const)('S3: a truncated listing fails if the service %s', async ([, respond]) => {
+  using s3 = await startServer(Array(100).fill(respond));
+  await expect(s3.store.list('')).rejects.toThrow('does not continue it');
+  expect(s3.positions.length).toBeLessThan(3);
+});
 
 test.for([
   ['[default]\r\nregion = eu-central-1\r\n', 'eu-central-1'],

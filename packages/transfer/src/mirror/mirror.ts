@@ -5,7 +5,7 @@ import { checkedPatterns, poolOf, putDeadLetter } from '@mendlog/client/internal
 import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import { checkConsumerName, checkDeadLetter } from '@mendlog/core/extensions';
 import { sha256Of } from '../backup/chunks.ts';
-import { endpointOf, S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.ts';
+import { S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.ts';
 import { ArchiveSink } from './archive-sink.ts';
 import { type KafkaOptions, KafkaSink } from './kafka-sink.ts';
 import { isNeverAccepted, type Sink, type SinkRecord } from './sink.ts';
@@ -90,9 +90,9 @@ async function openSink({ to, kafka, s3 }: MirrorOptions): Promise<Sink> {
   throw new MendlogError('BAD_CONFIG', 'the target must be kafka://host:port/topic or s3://bucket/prefix');
 }
 
-function defaultNameOf({ to, s3 }: MirrorOptions): string {
+function defaultNameOf({ to }: MirrorOptions, { endpoint = '' }: Sink): string {
   const [scheme] = to.split(':');
-  return `${scheme}-${sha256Of((scheme === 's3' ? endpointOf(s3) : '') + to).slice(0, 8)}`;
+  return `${scheme}-${sha256Of(endpoint + to).slice(0, 8)}`;
 }
 
 class Mirror {
@@ -102,7 +102,7 @@ class Mirror {
   readonly #name: string;
 
   constructor(client: Client, sink: Sink, options: MirrorOptions) {
-    const { name = defaultNameOf(options) } = options;
+    const { name = defaultNameOf(options, sink) } = options;
     checkConsumerName(name);
     this.#client = client;
     this.#sink = sink;

@@ -5,6 +5,8 @@ import { MendlogError } from '@mendlog/core';
 export type SinkRecord = ConsumedRecord<Uint8Array>;
 
 export interface Sink extends AsyncDisposable {
+  /** The address of the service, if the mirror's `to` does not name it. */
+  readonly endpoint?: string;
   /** The batch limits that suit this target. */
   readonly batch: {
     readonly batchRecordsMax: number;

@@ -31,8 +31,14 @@ export const S3_NAMES = namesOf<S3Options>({
 const LOCATION = /^s3:\/\/([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:\/(.*))?$/;
 /** Without these, the SDK waits forever for a server that has gone silent. */
 const TIMEOUTS = { connectionTimeout: 5000, socketTimeout: 30_000 };
-/** The statuses by which a server asks for a later attempt. */
-const THROTTLED = [408, 429, 503];
+/**
+ * The statuses, and the codes of S3 and the network, after which the SDK tries again. Its own timeouts are left out,
+ * because its attempts have then already taken longer than a short outage.
+ */
+const TRANSIENT = new Set<unknown>([
+  ...[408, 429, 500, 502, 503, 504, 'RequestTimeout', 'SlowDown'],
+  ...['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'EAI_AGAIN'],
+]);
 const BACKOFF: Backoff = { firstMs: 250, maxMs: 8000 };
 /**
  * The maximum number of attempts per request. Each includes up to three attempts by the SDK, which pauses only briefly
@@ -42,13 +48,10 @@ const ATTEMPTS_MAX = 7;
 
 class BrokenDownload extends Error {}
 
-/** Returns the URL of a compatible service, or '' for S3 itself. */
-export function endpointOf({ endpoint }: S3Options = {}): string {
-  return endpoint ?? (process.env.AWS_ENDPOINT_URL_S3 || process.env.AWS_ENDPOINT_URL || '');
-}
-
 export class S3Store implements ObjectStore {
   readonly location: string;
+  /** The URL of a compatible service, or '' for S3 itself. */
+  readonly endpoint: string;
   readonly #sdk: typeof Sdk;
   readonly #client: Sdk.S3Client;
   readonly #bucket: string;
@@ -58,19 +61,24 @@ export class S3Store implements ObjectStore {
   static async open(location: string, options: S3Options = {}): Promise<S3Store> {
     if (!LOCATION.test(location))
       throw new MendlogError('BAD_CONFIG', 'an S3 location must be s3://bucket/prefix');
-    return new S3Store(location, await optionalPackage('@aws-sdk/client-s3', '3'), options);
+    const sdk = await optionalPackage<typeof Sdk>('@aws-sdk/client-s3', '3');
+    return new S3Store(location, sdk, {
+      ...options,
+      endpoint: options.endpoint || (await configuredEndpoint(sdk)),
+    });
   }
 
   private constructor(location: string, sdk: typeof Sdk, options: S3Options) {
     const [, bucket = '', path = ''] = LOCATION.exec(location) ?? [];
-    const endpoint = endpointOf(options);
+    const { endpoint = '' } = options;
     if (endpoint && !/^https?:\/\//i.test(endpoint))
       throw new MendlogError(
         'BAD_CONFIG',
-        'the S3 endpoint (AWS_ENDPOINT_URL) must begin with http:// or https://',
+        'the S3 endpoint (AWS_ENDPOINT_URL or endpoint_url) must begin with http:// or https://',
       );
     const isCompatible = Boolean(endpoint);
     this.location = location;
+    this.endpoint = endpoint;
     this.#sdk = sdk;
     this.#bucket = bucket;
     this.#prefix = path.replace(/\/*$/, '/').replace(/^\/+/, '');
@@ -134,18 +142,36 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  list(folder: string, signal?: AbortSignal): Promise<Map<string, number>> {
-    return this.#request('list the objects', signal, async (how) => {
-      const found = new Map<string, number>();
-      const input = { Bucket: this.#bucket, Prefix: this.#prefix + folder };
-      for await (const { Contents = [] } of this.#sdk.paginateListObjectsV2(
-        { client: this.#client },
-        input,
-        how,
-      ))
-        for (const { Key = '', Size = 0 } of Contents) found.set(Key.slice(this.#prefix.length), Size);
-      return found;
-    });
+  async list(folder: string, signal?: AbortSignal): Promise<Map<string, number>> {
+    const found = new Map<string, number>();
+    const input = { Bucket: this.#bucket, Prefix: this.#prefix + folder };
+    const positions = new Set<string | undefined>();
+    let from: { ContinuationToken?: string; Marker?: string | undefined } = {};
+    while (!positions.has(from.ContinuationToken ?? from.Marker)) {
+      positions.add(from.ContinuationToken ?? from.Marker);
+      const {
+        Contents = [],
+        IsTruncated,
+        NextContinuationToken,
+      } = await this.#request(
+        'list the objects',
+        signal,
+        (how): Promise<Sdk.ListObjectsV2Output> =>
+          from.Marker === undefined
+            ? this.#client.send(new this.#sdk.ListObjectsV2Command({ ...input, ...from }), how)
+            : this.#client.send(new this.#sdk.ListObjectsCommand({ ...input, ...from }), how),
+      );
+      for (const { Key = '', Size = 0 } of Contents) found.set(Key.slice(this.#prefix.length), Size);
+      if (!(IsTruncated ?? NextContinuationToken)) return found;
+      // A service that knows only the first version of the call sends no token, and continues after a key.
+      from = NextContinuationToken
+        ? { ContinuationToken: NextContinuationToken }
+        : { Marker: Contents.at(-1)?.Key };
+    }
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `cannot list the objects in ${this.location}: the service truncates the listing after ${found.size}, and does not continue it`,
+    );
   }
 
   [Symbol.dispose](): void {
@@ -157,7 +183,7 @@ export class S3Store implements ObjectStore {
   }
 
   /**
-   * Sends a request, and retries it after throttling or a broken download. Rejects with BAD_CONFIG if the request was
+   * Sends a request, and retries it after a transient failure. Rejects with BAD_CONFIG if the request was
    * refused, and with UNREACHABLE for other failures.
    */
   async #request<Result>(
@@ -171,7 +197,9 @@ export class S3Store implements ObjectStore {
       } catch (cause) {
         signal?.throwIfAborted();
         if (cause instanceof MendlogError) throw cause;
-        const isTransient = cause instanceof BrokenDownload || THROTTLED.includes(statusOf(cause));
+        const isTransient =
+          cause instanceof BrokenDownload ||
+          [statusOf(cause), codeOf(cause), Object(cause).name].some((one) => TRANSIENT.has(one));
         if (!isTransient || attempt >= ATTEMPTS_MAX) throw this.#errorOf(action, cause, isTransient);
       }
       await delay(backoffMs(BACKOFF, attempt, Math.random()), undefined, { signal }).catch(() =>
@@ -189,6 +217,15 @@ export class S3Store implements ObjectStore {
       `cannot ${action} in ${this.location}: ${why}`,
       { cause },
     );
+  }
+}
+
+/** Returns the endpoint that the SDK finds in the variables or the profile. Rejects with BAD_CONFIG. */
+async function configuredEndpoint(sdk: typeof Sdk): Promise<string | undefined> {
+  try {
+    return await new sdk.S3Client({}).config.serviceConfiguredEndpoint?.();
+  } catch (cause) {
+    throw new MendlogError('BAD_CONFIG', `the AWS configuration is invalid: ${messageOf(cause)}`, { cause });
   }
 }
 

@@ -265,9 +265,6 @@ importers:
       ws:
         specifier: ^8.23.4
         version: 8.23.4
-      zstddec:
-        specifier: ^0.3.4
-        version: 0.3.4
     devDependencies:
       '@trpc/server':
         specifier: 11.37.2
@@ -661,9 +658,6 @@ importers:
       zod:
         specifier: ^4.7.3
         version: 4.7.3
-      zstddec:
-        specifier: ^0.3.4
-        version: 0.3.4
     devDependencies:
       '@mendlog/client':
         specifier: workspace:*
@@ -704,6 +698,9 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+      zstddec:
+        specifier: 0.3.4
+        version: 0.3.4
 
   packages/query:
     dependencies:

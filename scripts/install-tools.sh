@@ -57,10 +57,24 @@ build_collector() (
   go run go.opentelemetry.io/collector/cmd/builder@v0.166.0 --config "$modules"
 )
 
+copy_node() {
+  local node
+  node=$(node --print process.execPath)
+  mkdir -p "$1/bin" "$1/lib/node_modules"
+  cp "$node" "$1/bin"
+  cp --recursive "${node%/bin/*}/lib/node_modules/npm" "$1/lib/node_modules"
+  for name in npm npx; do ln --symbolic "../lib/node_modules/npm/bin/$name-cli.js" "$1/bin/$name"; done
+}
+
+# The machine's own, since those of conda-forge are too old.
+supported_node() {
+  cached "$cache/node/26" "$(node --version)" copy_node "$cache/node/26"
+}
+
 base_images() {
   need debootstrap debootstrap
-  conda_environment "$cache/node/26" nodejs=26
-  cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" node "$cache/node/26"
+  supported_node
+  cached "$cache/base-image" "$(node --version; cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" node "$cache/node/26"
   command -v cargo >/dev/null || die 'install Rust from https://rustup.rs'
   cached "$cache/rust-image" "$(rustc --version; cat scripts/make-base-image.sh crates/Cargo.lock | sha256sum)" \
     scripts/make-base-image.sh "$cache/rust-image" rust "$(rustc --print sysroot)"
@@ -136,8 +150,8 @@ install() {
       ;;
     python) cached "$cache/python" "$(python3 -VV; cat tests/system/requirements.txt)" python_environment ;;
     conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 rclone=1.73.3 ;;
-    # One that is refused, the oldest supported one that conda-forge has, and its newest.
-    node-versions) for version in 24 26.1 26; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
+    # One that is refused, and one that is supported.
+    node-versions) conda_environment "$cache/node/24" nodejs=24; supported_node ;;
     *) die "there is no tool $1" ;;
   esac
 }

@@ -25,7 +25,7 @@ if [[ $2 == rust ]]; then
   cargo vendor --locked --quiet --manifest-path "$(dirname "${BASH_SOURCE[0]}")/../crates/Cargo.toml" "$root/vendor"
   printf '%s\n' 'source.crates-io.replace-with = "vendored"' 'source.vendored.directory = "/vendor"' >"$root/.cargo/config.toml"
 else
-  install_debian
+  install_debian --include=libatomic1
   # Without a home directory, the user can write only to volumes and temporary directories, as with --read-only.
   chroot "$root" useradd --uid 1000 --user-group node
 fi

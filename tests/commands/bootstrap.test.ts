@@ -17,7 +17,7 @@ function runNode(program: string, args: readonly string[] = []) {
 }
 
 describe('bootstrap', () => {
-  test.each(['0.12.18', '8.17.0', '20.19.0', '24.11.0', '25.9.0'])(
+  test.each(['0.12.18', '8.17.0', '20.19.0', '24.11.0', '25.19.0', '26.2.0', '26.14.9'])(
     'an unsupported Node.js version gives a one-line error and status 1 (node=%s)',
     (version) => {
       const { status, stdout, stderr } = runNode(`
@@ -26,14 +26,14 @@ describe('bootstrap', () => {
     `);
       expect(status).toBe(1);
       expect(stdout).toBe('');
-      expect(stderr).toMatch(/^Mendlog needs Node\.js 26 or newer, and this is [\d.]+: .*\n$/);
+      expect(stderr).toMatch(/^Mendlog needs Node\.js 26\.15 or newer, and this is [\d.]+: .*\n$/);
     },
   );
 
   test('the versions that are accepted are those of the package', () => {
     const { engines } = createRequire(import.meta.url)('../../package.json');
-    expect(engines.node, 'update bootstrap.cjs and the README').toBe('>=26');
-    for (const version of ['26.0.0', '27.0.0']) {
+    expect(engines.node, 'update bootstrap.cjs and the README').toBe('>=26.15');
+    for (const version of ['26.15.0', '27.0.0']) {
       const { stderr } = runNode(`
         Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });
         process.argv = ['node', 'bootstrap', 'fly'];

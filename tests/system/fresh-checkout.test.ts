@@ -70,7 +70,7 @@ test('fresh checkout: after setup.sh, requests need no token until --tokens, and
 }, 600_000);
 
 test('fresh checkout: pnpm installs and builds once, and only another Node.js installs again', async () => {
-  using checkout = new Project('26.1');
+  using checkout = new Project('26');
   await checkout.copySources();
   expect(await checkout.run(`! ${onNode('24')} ${PNPM} install 2>&1`)).toContain('and this is 24.');
 
@@ -80,16 +80,17 @@ test('fresh checkout: pnpm installs and builds once, and only another Node.js in
   expect(first).not.toContain(INSTALLS);
   expect(first.split(BUILDS)).toHaveLength(2);
 
-  // An application can link the built checkout on any Node.js that runs it, and leaves it as it is.
-  for (const version of ['26.1', '26']) {
-    using app = new Project(version);
-    const printed = await app.run(`
-      npm install --foreground-scripts '${checkout.path}' 2>&1
-      node --eval "import('mendlog').then((m) => m.createNode({ dataDir: 'data' })).then((node) => node.close())"`);
-    expect(printed).not.toContain(INSTALLS);
-  }
+  // As if another Node.js had installed the dependencies.
+  await checkout.run(`sed -i 's/ v26[.0-9]*$/ v27.0.0/' node_modules/.mendlog-install`);
 
-  const upgraded = await checkout.run(`${onNode('26')} npm run build 2>&1`);
+  // An application can link the built checkout on any Node.js that runs it, and leaves it as it is.
+  using app = new Project('26');
+  const printed = await app.run(`
+    npm install --foreground-scripts '${checkout.path}' 2>&1
+    node --eval "import('mendlog').then((m) => m.createNode({ dataDir: 'data' })).then((node) => node.close())"`);
+  expect(printed).not.toContain(INSTALLS);
+
+  const upgraded = await checkout.run('npm run build 2>&1');
   expect(upgraded).toContain(INSTALLS);
   expect(upgraded).not.toContain(BUILDS);
 }, 600_000);

@@ -1,5 +1,4 @@
-// Installs `mendlog` into an empty project with npm and pnpm, on an old and a new Node.js 26, with the oldest and
-// newest allowed dependencies.
+// Installs `mendlog` into an empty project with npm and pnpm, with the oldest and newest allowed dependencies.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { shownBy } from '@mendlog/test-support/dev';
@@ -44,11 +43,11 @@ test('installed: no Mendlog package is requested from a registry (tarball, check
   expect(packed.read(`${ROOT}/package.json`)).not.toContain('@mendlog/');
 });
 
-test('installed: works with the oldest supported dependencies, shared with an app (npm, tarball, node=26.1)', async () => {
-  using project = new Project('26.1');
+test('installed: works with the oldest supported dependencies, shared with an app (npm, tarball, node=26)', async () => {
+  using project = new Project('26');
   await project.run(`npm install --prefer-offline '${tarball}' ${COMPILER} ${OLDEST.join(' ')}`);
   expect(await project.run('ls node_modules/mendlog')).not.toContain('node_modules');
-  await expectProgramsToRun(project, '26.1');
+  await expectProgramsToRun(project, '26');
   await expectToHeal(project);
 });
 

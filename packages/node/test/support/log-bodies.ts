@@ -29,14 +29,17 @@ export const fixed64 = (number: number, digits: string) =>
     .finish();
 export const snappy = (...parts: Uint8Array[]) => snappyCompress(Buffer.concat(parts));
 
-/** A zstd frame without a declared size, with a window of 1 GiB. Each block repeats a character, up to 128 Ki times. */
-export function zstdOfRuns(runs: readonly (readonly [character: string, count: number])[]): Buffer {
+/** A zstd frame without a declared size. Each block repeats a character, up to 128 Ki times. */
+export function zstdOfRuns(
+  runs: readonly (readonly [character: string, count: number])[],
+  windowLog = 27,
+): Buffer {
   const blocks = runs.map(([character, count], i) => {
     const block = Buffer.alloc(4, character);
     block.writeUIntLE(count * 8 + 2 + Number(i === runs.length - 1), 0, 3);
     return block;
   });
-  return Buffer.concat([Buffer.from('28b52ffd00a0', 'hex'), ...blocks]);
+  return Buffer.concat([Buffer.from('28b52ffd00', 'hex'), Buffer.of(8 * (windowLog - 10)), ...blocks]);
 }
 
 /** An OTLP `ResourceLogs` with one attribute. `records` are encoded fields of its only scope. */

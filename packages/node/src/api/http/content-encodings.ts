@@ -1,20 +1,22 @@
 /** Decompresses a body of logs, up to a limit. */
 
-import { constants, createGunzip, createInflate, createInflateRaw, gunzipSync } from 'node:zlib';
+import {
+  constants,
+  createGunzip,
+  createInflate,
+  createInflateRaw,
+  createZstdDecompress,
+  gunzipSync,
+} from 'node:zlib';
 import { compressionOf, MendlogError, messageOf } from '@mendlog/core';
-import { lazyModule } from '@mendlog/transport/file-descriptors';
 import type { BodyAccount } from '../overload/body-budget.ts';
 import { collect, unsupported } from './request-body.ts';
-
-/** The decoder is slow to load, so the first request that needs it loads it. */
-const loadZstd = lazyModule(() => import('./zstd.ts'));
 
 type Encoding = 'gzip' | 'deflate' | 'zstd';
 
 interface DecompressOptions {
   readonly bytesMax: number;
   readonly account: BodyAccount;
-  readonly nextSlice: () => Promise<void>;
 }
 
 /**
@@ -22,6 +24,9 @@ interface DecompressOptions {
  * shared thread pool.
  */
 const INLINE_BYTES_MAX = 1024 * 1024;
+
+/** A zstd window may have 128 MiB, the most that the zstd command decodes by default. */
+const ZSTD_OPTIONS = { rejectGarbageAfterEnd: true, params: { [constants.ZSTD_d_windowLogMax]: 27 } };
 
 const FLUSH_MARK = Buffer.of(0, 0, 0xff, 0xff);
 
@@ -54,9 +59,8 @@ export async function decompress(
   encoding: Encoding,
   options: DecompressOptions,
 ): Promise<Buffer> {
-  const zstd = encoding === 'zstd' ? await loadZstd() : undefined;
   try {
-    return await (zstd?.unzstd(sent, options) ?? inflate(sent, encoding, options));
+    return await inflate(sent, encoding, options);
   } catch (cause) {
     if (cause instanceof MendlogError) throw cause;
     throw new MendlogError('BAD_REQUEST', `the body is not valid ${encoding}: ${messageOf(cause)}`, {
@@ -75,12 +79,18 @@ async function inflate(
   const create = encoding === 'gzip' ? createGunzip : hasZlibHeader(sent) ? createInflate : createInflateRaw;
   // Logstash flushes the parts of a large batch after a whole line, and sends them without gzip's trailer.
   const isFlushed = encoding === 'gzip' && FLUSH_MARK.equals(sent.subarray(-FLUSH_MARK.length));
-  const stream = create({ chunkSize: 64 * 1024, ...(isFlushed && { finishFlush: constants.Z_SYNC_FLUSH }) });
+  const chunkSize = 64 * 1024;
+  const stream =
+    encoding === 'zstd'
+      ? createZstdDecompress({ chunkSize, ...ZSTD_OPTIONS })
+      : create({ chunkSize, ...(isFlushed && { finishFlush: constants.Z_SYNC_FLUSH }) });
+  // A zstd window takes memory as it fills with a copy of the output.
+  const copies = encoding === 'zstd' ? 2 : 1;
   try {
-    const body = await collect(stream.end(sent), bytesMax, account);
+    const body = await collect(stream.end(sent), bytesMax, { take: (bytes) => account.take(copies * bytes) });
     if (isFlushed && body.at(-1) !== 0x0a) throw new Error('unexpected end of file');
-    // zlib ignores data after the end of a deflate stream, so any records in it would be lost silently.
-    if (encoding === 'deflate' && stream.bytesWritten < sent.length)
+    // Any records in data that the decoder has ignored would be lost silently.
+    if (encoding !== 'gzip' && stream.bytesWritten < sent.length)
       throw new Error('more data follows the end of the stream');
     return body;
   } finally {
@@ -91,7 +101,7 @@ async function inflate(
 /** Decompresses a small gzip body synchronously. Returns undefined if it is large, invalid or has several streams. */
 async function gunzipIfSmall(
   sent: Buffer,
-  { bytesMax, account }: Omit<DecompressOptions, 'nextSlice'>,
+  { bytesMax, account }: DecompressOptions,
 ): Promise<Buffer | undefined> {
   // A gzip stream ends with its uncompressed size.
   const bytes = sent.length < 4 ? 0 : sent.readUInt32LE(sent.length - 4);

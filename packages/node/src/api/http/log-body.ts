@@ -57,7 +57,7 @@ export async function readLogBody(
   const sent = await readBody(request, bytesMax, account);
   const encoding = declared ?? detectedEncoding(sent);
   if (sent.length === 0 || encoding === undefined) return sent;
-  const body = await decompress(sent, encoding, { bytesMax, account, nextSlice: intake.nextSlice });
+  const body = await decompress(sent, encoding, { bytesMax, account });
   intake.charge(context, body.length - sent.length);
   return body;
 }

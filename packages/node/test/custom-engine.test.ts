@@ -74,6 +74,29 @@ test('custom stores: a cluster accepts writes and repairs a node that rejoins (e
   expect(readdirSync(folder.path)).toEqual([]);
 });
 
+test('custom stores: one replaces a data directory, and is not taken for a rollback by a peer that was away', async () => {
+  const [store, { log, warnings }] = [newStore(), recordingLog()];
+  let isCustom = false;
+  await using cluster = await BareCluster.start(3, {}, ({ dataDir, ...options }) =>
+    createNode(isCustom && options.id === 'n3' ? { ...options, store, log } : { ...options, dataDir }),
+  );
+  await write(cluster.node('n1'), 'before');
+  await cluster.converged();
+  await cluster.stop('n2');
+  await cluster.stop('n3');
+  isCustom = true;
+  // The second start forgets whatever the first has learnt from n1.
+  await cluster.start('n3');
+  await cluster.stop('n3');
+  await cluster.startAll({}, ['n3', 'n2']);
+  await cluster.allSeen();
+  await write(cluster.node('n3'), 'after');
+  await cluster.converged();
+  expect(store.summary('orders')?.records).toBe(2);
+  expect(warnings.join()).not.toContain('rolled back');
+  expect((await cluster.client('n3').health()).losses).toBeUndefined();
+});
+
 test('custom stores: a store outlives its node, and the node cannot back it up', async () => {
   const store = newStore();
   const node = await createNode({ ...alone, store });

@@ -106,9 +106,10 @@ export class ImportRules {
       const { key = '', version } = record;
       if (copy !== undefined) expectSameRecord(partition, record, decodeFrame(copy));
       if (this.#writers.size < WRITERS_MAX) this.#writers.add(version.origin);
-      const isPurged = record.tombstone === true && !held.keys.has(key) && version.counter <= held.purgedTo;
-      if (isPurged || order?.isSuperseded(record)) return false;
+      if (order?.isSuperseded(record)) return false;
       const action = this.#actionFor(record, held, order);
+      const isPurged = record.tombstone === true && version.counter <= held.purgedTo;
+      if (isPurged && action === 'store' && typeof held.keys.get(key) !== 'object') return false;
       // A record above the head wins with its own version, so it needs no rewrite, unless an age limit would expire it
       // by its original time.
       const keepsVersion = version.counter > held.head && held.retention?.maxAgeMs === undefined;

@@ -2,6 +2,7 @@
 // reported.
 import { decodeFrame, encodeFrame, type LogRecord, putKey } from '@mendlog/core';
 import { groupOf, version } from '@mendlog/test-support/records';
+import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
@@ -26,7 +27,7 @@ function recordOf({ key, counter, by, timeMs = 1, value }: Written): LogRecord {
 
 class Prices implements AsyncDisposable {
   readonly #folder = temporaryFolder();
-  readonly store = openStore(this.#folder.path);
+  store = openStore(this.#folder.path, { compresses: false });
 
   static async of(...written: readonly Written[]): Promise<Prices> {
     const prices = new Prices();
@@ -37,6 +38,12 @@ class Prices implements AsyncDisposable {
   async write(...written: readonly Written[]): Promise<void> {
     const frames = written.map((one) => encodeFrame(recordOf(one)));
     if (frames.length > 0) await this.store.apply([groupOf('prices', frames)], []);
+  }
+
+  async corrupt(written: Written): Promise<void> {
+    await this.store.close();
+    spoilFrames(this.#folder.path, [encodeFrame(recordOf(written))], 40);
+    this.store = openStore(this.#folder.path);
   }
 
   async exported(): Promise<string> {
@@ -65,6 +72,18 @@ async function exportOf(...written: readonly Written[]): Promise<string> {
 }
 
 describe('import', () => {
+  test.each([
+    ['its intact copy mends it', TODAY, false, TODAY.value, { kept: 0, replaced: 0 }],
+    ['another value is left out', LAST_YEAR, false, undefined, { kept: 1, replaced: 0 }],
+    ['overwrite replaces it', LAST_YEAR, true, LAST_YEAR.value, { added: 1, kept: 0 }],
+  ])('import: a corrupt value on a member of a cluster: %s', async (_, given, overwrite, value, counts) => {
+    await using prices = await Prices.of(TODAY);
+    await prices.store.putLayout({ nodes: ['n1', 'n2', 'n3'], replicationFactor: 3 });
+    await prices.corrupt(TODAY);
+    const result = await importPartition(prices.store, [await exportOf(given)], { overwrite });
+    expect([prices.value('bread'), result]).toMatchObject([value, counts]);
+  });
+
   test.each([
     ['another key', { ...TODAY, key: 'milk' }],
     ['another value', { ...TODAY, value: '4 euro' }],

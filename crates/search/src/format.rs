@@ -24,6 +24,7 @@ pub mod object;
 pub mod pairs;
 mod precedence;
 mod requests;
+mod spaces;
 pub mod stated_time;
 mod structured_data;
 mod timestamp;
@@ -41,11 +42,12 @@ use crate::readable::{may_have_colours, without_colours};
 use crate::texts::is_same;
 use doubt::Doubt;
 pub use durations::DURATION;
-use layouts::Body;
+use layouts::{Body, Layout};
 use level::Level;
 use pairs::Syntax;
 pub use pairs::quoted;
 use precedence::Holder;
+use spaces::Respaced;
 use stated_time::StatedTime;
 pub use timestamp::is_date_word;
 
@@ -219,11 +221,29 @@ fn remove_carrier(fields: &mut Fields, own: Range<usize>, carried: Span, depth: 
     }
 }
 
+/// Appends the fields of a line's header, and returns the rest of the line. No-break spaces count as spaces,
+/// unless the header is more complete with them as parts of its values.
+#[inline(always)]
+fn read_header<'a>(line: Source<'a>, fields: &mut Fields) -> (Option<&'static Layout>, Event, Source<'a>) {
+    let mut reader = header::Reader::new(line.bytes);
+    let found = layouts::find(line.bytes, &mut reader);
+    if let Some(respaced) = Respaced::of(line.bytes) {
+        let text = respaced.bytes.trim_ascii_start();
+        let mut other = header::Reader::new(text);
+        let found = layouts::find(text, &mut other);
+        if found.is_some() && other.completeness() >= reader.completeness() {
+            let (event, rest) =
+                other.finish(fields, |part| line.part(respaced.original_of(part, line.bytes)));
+            return (found, event, rest);
+        }
+    }
+    let (event, rest) = reader.finish(fields, |part| line.part(part));
+    (found, event, rest)
+}
+
 fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let first = fields.list.len();
-    let mut reader = header::Reader::new(line);
-    let found = layouts::find(line.bytes, &mut reader);
-    let (mut event, rest) = reader.finish(fields);
+    let (found, mut event, rest) = read_header(line, fields);
     event.format = found.map_or("", |layout| layout.name);
     let body = found.map(|layout| layout.body);
     if matches!(body, Some(Body::SlowQuery)) {

@@ -23,6 +23,8 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
       { _time, till: 'no 7', stream: 'stderr' },
     ],
     [TILL, `\u001b[31m${LINE}\u001b[0m\n\tat a.B`, { _time, _message: 'slow ms=5 till=9\n\tat a.B' }],
+    [TILL, LINE.replaceAll(' ', '\u00a0'), { _time, _level: 'warn', till: 'no\u00a07' }],
+    [{ pattern: '<a>\u00a0<b>' }, 'x y\u00a0z', { a: 'x y', b: 'z' }],
     [TILL, `${_time} ERROR other`, { _time, _level: 'error', _message: 'other' }],
     [TILL, LINE.replace('03', '31'), { _time: WRITTEN }],
     [

@@ -40,6 +40,36 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     },
   );
 
+  test.each([...'\u00a0\u2007\u202f'])('no-break spaces count as spaces in a header (%j)', (space) => {
+    const lines = ALL_FORMATS.map(({ line }) => line).filter(
+      (line) => !/^(?:[{<]|\S+=)|[={]/.test(line.slice(0, 60)),
+    );
+    const headersOf = (texts: string[]) => run('* | fields _time, _level', texts).rows;
+    for (const line of lines) {
+      const spaces = [...line.slice(0, 60).matchAll(/ /g)].map(({ index }) => index);
+      const variants = [
+        space + line,
+        line.slice(0, 60).replaceAll(' ', space) + line.slice(60),
+        ...spaces.map((at) => line.slice(0, at) + space + line.slice(at + 1)),
+      ];
+      expect(headersOf(variants), line).toEqual(headersOf(variants.map(() => line)));
+    }
+  });
+
+  test('values keep their no-break spaces, and a time in a field may have them', () => {
+    const lines = [
+      'ERROR [pool 1] 2026-12-28 15:01:02 +0100 paid 5 €',
+      '{"time":"2026-12-28 15:01:02 +0100","level":"error","thread":"pool 1","msg":"paid 5 €"}',
+    ].map((line) => line.replaceAll(' ', '\u00a0'));
+    const row = { _time: '2026-12-28T14:01:02.000Z', thread: 'pool\u00a01', _message: 'paid\u00a05\u00a0€' };
+    expect(run('_level:error | fields _time, thread, _message', lines).rows).toEqual([row, row]);
+  });
+
+  test.each([61, 70, 80, 99, 100, 500, 1000])("pino's custom level %i is fatal", (level) => {
+    const line = JSON.stringify({ level, time: WRITTEN_MS, msg: 'database lost' });
+    expect(run('_level:>=error | fields _level', [line]).rows).toEqual([{ _level: 'fatal' }]);
+  });
+
   test.each([
     ['2026-07-01 12:00:00', 'Europe/Berlin', '2026-12-30', '2026-07-01T10:00:00.000Z'],
     ['2026-01-01 12:00:00 CST', 'Asia/Shanghai', '2026-12-30', '2026-01-01T04:00:00.000Z'],

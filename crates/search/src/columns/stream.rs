@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
-use std::ops::Range;
+use std::ops::{Deref, Range};
+use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
@@ -135,6 +136,23 @@ pub fn split_head(block: &[u8]) -> Result<(Bytes<'_>, &[u8])> {
     Ok((inflated(stored, plain_size)?, body))
 }
 
+/// The inflated bytes of a stream.
+pub enum Plain<'a> {
+    Uncached(Bytes<'a>),
+    Cached(Rc<Vec<u8>>),
+}
+
+impl Deref for Plain<'_> {
+    type Target = [u8];
+
+    fn deref(&self) -> &[u8] {
+        match self {
+            Self::Uncached(bytes) => bytes,
+            Self::Cached(bytes) => bytes,
+        }
+    }
+}
+
 /// The parts of a block's body (its streams) that the caller has read and supplied.
 pub struct Body<'a> {
     /// The supplied byte ranges, each with its offset in the body.
@@ -160,16 +178,18 @@ impl<'a> Body<'a> {
         ensure(self.decoded_bytes.get() <= DECODED_BYTES_MAX)
     }
 
-    pub fn read<'b>(&'b self, stream: &'b Stream) -> Result<Bytes<'b>> {
+    pub fn read<'b>(&'b self, stream: &'b Stream) -> Result<Plain<'b>> {
         let id = self.serial.zip(stream.extent().map(|extent| extent.start));
         if let Some(plain) = id.and_then(stream_cache::get) {
             self.charge(plain.len())?;
-            return Ok(plain.into());
+            return Ok(Plain::Cached(plain));
         }
         let (stored, plain_size) = self.verified(stream)?;
         let plain = inflated(stored, plain_size)?;
-        id.into_iter().for_each(|id| stream_cache::keep(id, &plain));
-        Ok(plain)
+        let Some(id) = id else { return Ok(Plain::Uncached(plain)) };
+        let plain = Rc::new(plain.into_owned());
+        stream_cache::keep(id, Rc::clone(&plain));
+        Ok(Plain::Cached(plain))
     }
 
     /// Inflates only as much of a stream as `visit` needs. That gets ever longer prefixes, until it returns

@@ -2,6 +2,7 @@
 //! head of a block, and so neither a read nor a second attempt.
 
 use std::cell::RefCell;
+use std::rc::Rc;
 
 use foldhash::fast::SeedableRandomState;
 use quick_cache::Weighter;
@@ -19,14 +20,14 @@ pub type StreamId = (u64, u32);
 #[derive(Clone)]
 struct BySize;
 
-impl Weighter<StreamId, Vec<u8>> for BySize {
-    fn weight(&self, _: &StreamId, plain: &Vec<u8>) -> u64 {
+impl Weighter<StreamId, Rc<Vec<u8>>> for BySize {
+    fn weight(&self, _: &StreamId, plain: &Rc<Vec<u8>>) -> u64 {
         (plain.len() + ENTRY_BYTES) as u64
     }
 }
 
 thread_local! {
-    static STREAMS: RefCell<Cache<StreamId, Vec<u8>, BySize, SeedableRandomState>> = RefCell::new(Cache::with(
+    static STREAMS: RefCell<Cache<StreamId, Rc<Vec<u8>>, BySize, SeedableRandomState>> = RefCell::new(Cache::with(
         BYTES_MAX as u64,
         BySize,
         hasher(),
@@ -34,12 +35,12 @@ thread_local! {
     ));
 }
 
-pub fn get(id: StreamId) -> Option<Vec<u8>> {
+pub fn get(id: StreamId) -> Option<Rc<Vec<u8>>> {
     STREAMS.with_borrow(|streams| streams.get(&id).cloned())
 }
 
-pub fn keep(id: StreamId, plain: &[u8]) {
-    STREAMS.with_borrow_mut(|streams| streams.insert(id, plain.to_vec()));
+pub fn keep(id: StreamId, plain: Rc<Vec<u8>>) {
+    STREAMS.with_borrow_mut(|streams| streams.insert(id, plain));
 }
 
 /// Empties the calling thread's cache.

@@ -15,6 +15,7 @@ mod time_layout;
 
 use super::level::{Level, Scale};
 use super::precedence::Holder;
+use super::spaces::Respaced;
 use super::stated_time::StatedTime;
 use super::{Event, added_fields, detect, read_message, read_structured, with_inferred};
 use crate::Error;
@@ -141,12 +142,16 @@ impl CustomFormat {
     /// Matches `line` against the pattern and appends its fields. Returns `None` and adds nothing if it does
     /// not match.
     fn read_pattern(&self, line: &[u8], fields: &mut Fields) -> Option<Event> {
-        let values = self.pattern.read(
-            line,
-            self.time_fields.first().map(Vec::as_slice),
-            &self.layout,
-            &fields.work,
-        )?;
+        let time_name = self.time_fields.first().map(Vec::as_slice);
+        let read = |text| self.pattern.read(text, time_name, &self.layout, &fields.work);
+        let respaced = if self.pattern.is_empty() { None } else { Respaced::of(line) };
+        let values = respaced
+            .as_ref()
+            .and_then(|respaced| {
+                let values = read(&respaced.bytes)?.into_iter();
+                Some(values.map(|(name, value)| (name, respaced.original_of(value, line))).collect())
+            })
+            .or_else(|| read(line))?;
         let (source, first) = (Source { bytes: line, start: fields.store(line).start }, fields.list.len());
         let mut event = Event { message: source.span(), is_whole_line: true, ..Event::default() };
         if let Some((_, text)) = values.iter().find(|(name, _)| MESSAGE_FIELDS.contains(name)) {

@@ -4,7 +4,7 @@
 const HALF_DAY_SECONDS: i64 = 43_200;
 
 /// The spaces of locale data, and what an encoding without them leaves in their place.
-const SPACES: [&str; 6] = [" ", "\u{a0}", "\u{202f}", "\u{2009}", "?", "\u{fffd}"];
+const SPACES: [&str; 7] = [" ", "\u{a0}", "\u{2007}", "\u{202f}", "\u{2009}", "?", "\u{fffd}"];
 
 /// The marks of the morning, in any ASCII case. A space stands for one of `SPACES`, or for none. Marks that
 /// are also common words or abbreviations, such as the Malay `PG`, are left out.

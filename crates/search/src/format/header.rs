@@ -29,7 +29,7 @@ struct Progress<'a> {
 }
 
 pub struct Reader<'a> {
-    line: Source<'a>,
+    line: &'a [u8],
     progress: Progress<'a>,
     values: Vec<(&'static str, Shape, &'a [u8])>,
     /// The words that [`Part::LaterLevel`] has passed. No layout fails after it.
@@ -40,14 +40,14 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub fn new(line: Source<'a>) -> Self {
-        let progress = Progress { rest: line.bytes, ..Progress::default() };
+    pub fn new(line: &'a [u8]) -> Self {
+        let progress = Progress { rest: line, ..Progress::default() };
         Self {
             line,
             progress,
             values: Vec::new(),
             skipped: None,
-            last_timestamp: (line.bytes.len(), timestamp::parse_start(line.bytes, timestamp::USUAL)),
+            last_timestamp: (line.len(), timestamp::parse_start(line, timestamp::USUAL)),
         }
     }
 
@@ -69,8 +69,19 @@ impl<'a> Reader<'a> {
         is_match
     }
 
-    /// Appends the header's fields, and returns the rest of the line.
-    pub fn finish(self, fields: &mut Fields) -> (Event, Source<'a>) {
+    /// Ranks the header that has matched by what it reveals.
+    pub fn completeness(&self) -> impl Ord + use<> {
+        let Progress { time, level, .. } = self.progress;
+        (u8::from(time.is_some()) + u8::from(level.is_some()), self.values.len())
+    }
+
+    /// Appends the header's fields, and returns the rest of the line. `stored` locates a part of the line
+    /// in `fields`.
+    pub fn finish<'b>(
+        self,
+        fields: &mut Fields,
+        stored: impl Fn(&'a [u8]) -> Source<'b>,
+    ) -> (Event, Source<'b>) {
         let Progress { rest, time, level, structured, message } = self.progress;
         let first = fields.list.len();
         for (name, shape, value) in self.values {
@@ -78,24 +89,24 @@ impl<'a> Reader<'a> {
                 b"-" if shape == Shape::Size => fields.store(b"0"),
                 b"-" | b"" => continue,
                 _ if matches!(shape, Shape::Duration | Shape::Seconds | Shape::Milliseconds) => {
-                    durations::push(self.line.part(value), shape, fields);
+                    durations::push(stored(value), shape, fields);
                     continue;
                 }
-                _ if shape == Shape::Endpoint => self.line.span_of(without_port(value)),
-                _ => self.line.span_of(value),
+                _ if shape == Shape::Endpoint => stored(without_port(value)).span(),
+                _ => stored(value).span(),
             };
             let name = fields.store(name.as_bytes());
             fields.push_inferred(name, value);
         }
         let header = first..fields.list.len();
         if let Some(text) = structured {
-            structured_data::read(self.line.part(text), fields);
+            structured_data::read(stored(text), fields);
         }
         if let Some(text) = self.skipped.filter(|_| message.is_none()) {
-            pairs::read(self.line.part(text), fields, Syntax::Prose);
+            pairs::read(stored(text), fields, Syntax::Prose);
         }
         Holder::Record.protect(fields, header, None);
-        (Event { time, level, ..Event::default() }, self.line.part(message.unwrap_or(rest)))
+        (Event { time, level, ..Event::default() }, stored(message.unwrap_or(rest)))
     }
 
     /// Matches one step and returns the text after it, or `None` if the step does not match.
@@ -116,8 +127,8 @@ impl<'a> Reader<'a> {
             }
             Step::Part(part) => self.part(*part, text),
             Step::Field { name, shape, stops } => {
-                let is_name = *shape == Shape::User
-                    && self.line.bytes[..self.line.bytes.len() - text.len()].ends_with(b" - ");
+                let is_name =
+                    *shape == Shape::User && self.line[..self.line.len() - text.len()].ends_with(b" - ");
                 let length = if is_name { user_length(text) } else { None };
                 let (value, rest) =
                     text.split_at(length.unwrap_or_else(|| value_length(text, *shape, stops)));

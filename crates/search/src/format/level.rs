@@ -19,7 +19,7 @@ const NAME_LENGTH_MAX: usize = 13;
 /// How a field writes a level other than by name.
 #[derive(Clone, Copy)]
 pub enum Scale {
-    /// Syslog's 0 to 7, pino's 10 to 60, or Monolog's 100 to 600.
+    /// Syslog's 0 to 7, pino's 10 to 99, or Monolog's 100 to 600.
     Common,
     Python,
     OpenTelemetry,
@@ -78,7 +78,7 @@ impl Level {
             (Scale::Letter, ..) => return None,
             (_, None, _) => return Self::named(text.trim_ascii()),
             (Scale::Common, Some(number @ 0..8), _) => return Some(Self::of_priority(number)),
-            (Scale::Common, Some(number @ 10..70), _) => number / 10 - 1,
+            (Scale::Common, Some(number @ 10..100), _) => (number / 10 - 1).min(5),
             (Scale::Common, Some(number @ 100..=600), _) => (number / 100).min(5),
             (Scale::Python, Some(number @ 1..60), _) => number / 10,
             (Scale::OpenTelemetry, Some(number @ 1..=24), _) => (number - 1) / 4,

@@ -166,6 +166,9 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Level(Scale::Common) if matches!(value, [b'0'..=b'7']) => {
                 digit.offer(rank, Some((name, value[0] - b'0')))
             }
+            Role::Level(_) if is_high_pino_level(fields.get(line), name, value) => {
+                level.offer(rank, Some(Level::Fatal))
+            }
             Role::Request => {
                 may_be_request = true;
                 status = status.or((name == b"status").then_some(value));
@@ -229,6 +232,17 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         event = Holder::Collector.combine(entry, event);
     }
     (event, holder)
+}
+
+/// Whether a field is a custom level of 100 or more in a line of pino, which starts with its level and time.
+/// Elsewhere, such numbers follow Monolog's scale.
+#[inline(always)]
+fn is_high_pino_level(line: &[u8], name: &[u8], value: &[u8]) -> bool {
+    let after_level = || line.strip_prefix(b"{\"level\":")?.strip_prefix(value);
+    matches!(value, [b'1'..=b'9', _, _, ..])
+        && name == b"level"
+        && small_integer(value).is_some()
+        && after_level().is_some_and(|rest| rest.starts_with(b",\"time\":"))
 }
 
 /// How many of the latest replaced fields are examined. This bounds the work on a batch of events.

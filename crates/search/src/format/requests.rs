@@ -136,11 +136,11 @@ fn read_at(
             BeforeMethod => word_before(method?).map_or(0, |space| space + 1),
             Outcome => outcome?,
         };
-        let mut reader = Reader::new(Source { bytes, start: message.start }.part(&bytes[start..]));
+        let mut reader = Reader::new(&bytes[start..]);
         reader.matches(steps).then_some((name, reader))
     })?;
     let own = first..fields.list.len();
-    reader.finish(fields);
+    reader.finish(fields, |part| Source { bytes, start: message.start }.part(part));
     for index in (own.end..fields.list.len()).rev() {
         let name = fields.get(fields.list[index].name);
         if fields.list[own.clone()].iter().any(|field| is_within(fields.short_name(field), name)) {

@@ -1,6 +1,7 @@
 //! The spellings of a timestamp.
 
 use super::half_day;
+use super::spaces::Respaced;
 use super::stated_time::{StatedTime, TimeFields};
 use super::zones::{abbreviation, leading_region};
 use crate::time::parse_event_time;
@@ -75,6 +76,8 @@ pub fn parse_value(text: &[u8]) -> Option<StatedTime> {
     if let Some(rest) = text.strip_prefix(b"/Date(") {
         return parse_event_time(&rest[..crate::number::digit_count(rest)?]).map(StatedTime::Zoned);
     }
+    let respaced = Respaced::of(text);
+    let text = respaced.as_ref().map_or(text, |respaced| &respaced.bytes);
     parse_start(text.strip_prefix(b"[").unwrap_or(text), USUAL)?.0
 }
 

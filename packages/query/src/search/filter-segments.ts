@@ -26,7 +26,7 @@ import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES 
  * The version of the search semantics. Raise it when a query matches, orders or merges differently. Only nodes with the
  * same version filter for each other.
  */
-export const SEARCH_RULES = 9;
+export const SEARCH_RULES = 10;
 
 export interface FilterRequest extends Pick<SearchDefinition, 'query' | 'goal'> {
   readonly parts: readonly FilterPart[];

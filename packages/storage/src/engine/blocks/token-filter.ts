@@ -4,7 +4,7 @@
  * The version of the rules that build a block's search summary. Raise it when the matcher extracts different tokens,
  * fields or event times, or the filter changes. Summaries of an older version are ignored.
  */
-export const SUMMARY_RULES = 10;
+export const SUMMARY_RULES = 11;
 
 const PROBES = 6;
 const TOKEN_BITS_MAX = 13;

@@ -10,8 +10,11 @@ export interface TimeZone {
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
-/** The interval at which a zone's offset is sampled. An offset that lasted less than this can be missed. */
-const STEP_MS = 14 * DAY_MS;
+/**
+ * The interval at which a zone's offset is sampled, because not every runtime has Temporal. No offset has lasted
+ * less: the shortest are an hour short of a week, as in Asia/Hebron.
+ */
+const STEP_MS = 6 * DAY_MS;
 /** The end of the table of offsets: the year 2070. Later times keep the last offset. */
 const END_MS = 36_525 * DAY_MS;
 const FIXED = /^(?:[+-](?:0\d|1[01]):[0-5]\d|\+1[23]:[0-5]\d|\+14:00|-12:00)$/;

@@ -259,9 +259,6 @@ importers:
       protobufjs:
         specifier: ^8.8.1
         version: 8.8.1
-      tinyglobby:
-        specifier: ^0.2.17
-        version: 0.2.17
       ws:
         specifier: ^8.23.4
         version: 8.23.4
@@ -462,9 +459,6 @@ importers:
       pino:
         specifier: ^10.4.0
         version: 10.4.0
-      tinyglobby:
-        specifier: ^0.2.17
-        version: 0.2.17
     devDependencies:
       '@mendlog/engine':
         specifier: workspace:*

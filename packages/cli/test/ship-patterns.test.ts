@@ -1,9 +1,8 @@
-// The file patterns of `mendlog ship`, with special characters in names and with Windows root paths.
+// The file patterns of `mendlog ship`, with special characters in names.
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, relative, win32 } from 'node:path';
+import { join, relative } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { type Entry, glob } from '../src/ship/files/glob.ts';
 import { matchPatterns } from '../src/ship/files/match-patterns.ts';
 import { Unreadable } from '../src/ship/files/unreadable.ts';
 
@@ -74,41 +73,29 @@ test.runIf(process.platform !== 'win32').each([
   ['[!a(*]/*', ['b/1']],
   ['{a,c (d)}/?', ['a/1', 'c (d)/1']],
   ['c \\(d\\)/*', ['c (d)/1']],
+  ['{a/1,b/?}', ['a/1', 'b/1']],
   ['*/?', ['*/1', 'a/1', 'b/1', 'c (d)/1']],
 ])('ship: the pattern %s matches %j', (pattern, expected) => {
   expect(matchesAmong(['*/1', 'a/1', 'b/1', 'c (d)/1'], [pattern])).toEqual([expected]);
 });
 
-const WINDOWS_FILES = ['C:\\', 'D:\\', '\\\\server\\share\\', '\\\\?\\C:\\'].flatMap((root) =>
-  ['a.log', 'logs\\a.log', 'logs\\a.txt', 'app (x86)\\a.log', 'app (x86)\\logs\\a.log'].map(
-    (path) => root + path,
-  ),
-);
-
-function listWindowsFiles(directory: string): Entry[] {
-  const prefix = win32.join(directory, '\\').toLowerCase();
-  const below = WINDOWS_FILES.filter((file) => file.toLowerCase().startsWith(prefix));
-  return [...new Set(below.map((file) => file.slice(prefix.length).split('\\')[0] ?? ''))].map((name) => ({
-    name,
-    isFile: () => name.includes('.'),
-    isDirectory: () => !name.includes('.'),
-    isSymbolicLink: () => false,
-  }));
-}
-
-test.each(['D:\\app (x86)', '\\\\server\\share\\app (x86)'])(
-  'ship: a Windows pattern matches the file that its path resolves to (in %s)',
-  (cwd) => {
-    const platform = { ...win32, resolve: (...paths: string[]) => win32.resolve(cwd, ...paths) };
-    const roots = ['', './', '../', '../../', '/', 'C:/', 'c:/', '//server/share/', '//?/C:/'];
-    for (const root of cwd.startsWith('D:') ? [...roots, 'D:', 'D:../'] : roots)
-      for (const [pattern, file] of [
-        ['*.log', 'a.log'],
-        ['logs/*.log', 'logs/a.log'],
-        ['l*/**/*.log', 'logs/a.log'],
-      ]) {
-        const found = glob(root + pattern, { list: listWindowsFiles, platform });
-        expect(found.map(win32.normalize), root + pattern).toEqual([platform.resolve(root + file)]);
-      }
+test.runIf(process.platform !== 'win32')(
+  'ship: ** follows links, also in a cycle, and finds logs that are rotated away',
+  () => {
+    using folder = temporaryFolder();
+    const root = realpathSync(folder.path);
+    for (const directory of ['logs/a/b', 'logs/dir.log', 'elsewhere'])
+      mkdirSync(join(root, directory), { recursive: true });
+    for (const file of ['logs/top.log', 'logs/a/b/old.log.1', 'elsewhere/far.log'])
+      writeFileSync(join(root, file), '');
+    const links = { 'a/up': '..', 'far.log': '../elsewhere', 'gone.log': 'nothing', loop: 'loop' };
+    for (const [path, target] of Object.entries(links)) symlinkSync(target, join(root, 'logs', path));
+    const unreadable = new Unreadable();
+    const { names, vacant } = matchPatterns([join(root, 'logs/**/*.log')], unreadable);
+    expect([names, vacant].map((map) => [...map.keys()].map((path) => relative(root, path)).sort())).toEqual([
+      ['elsewhere/far.log', 'logs/top.log'],
+      ['logs/a/b/old.log', 'logs/gone.log'],
+    ]);
+    expect([...unreadable.paths]).toEqual([]);
   },
 );

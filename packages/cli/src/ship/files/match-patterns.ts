@@ -1,10 +1,9 @@
 /**
- * Expands the shipper's file patterns. A glob library alone would silently skip unreadable directories, and logs of
- * which only rotated files are left.
+ * Expands the shipper's file patterns, in which only `*`, `**`, `?`, `[ ]` and `{ }` are special. `fs.globSync` alone
+ * would silently skip unreadable directories, and logs of which only rotated files are left.
  */
-import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, posix, resolve, sep } from 'node:path';
-import { type Entry, glob } from './glob.ts';
+import { accessSync, constants, type Dirent, existsSync, globSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, matchesGlob, resolve, sep } from 'node:path';
 import { formerNames } from './rotated-names.ts';
 import type { Unreadable } from './unreadable.ts';
 
@@ -24,6 +23,9 @@ export interface Matches {
 
 const STATE_FILE = /^ship\.(lock|positions(\.new)?)$/;
 const DATED = /20\d\d-?[01]\d-?[0-3]\d/;
+const BRACES_WITH_SLASH = /\{(?=[^{}]*\/)([^{}]*,[^{}]*)\}/;
+/** A bracket expression that excludes all characters but the backslash. */
+const BACKSLASH = '[!]\u0001-[^-\uffff]';
 
 export function matchPatterns(patterns: readonly string[], unreadable: Unreadable): Matches {
   const matches: Matches = { names: new Map(), vacant: new Map() };
@@ -51,44 +53,59 @@ function linkedLog(link: string, target: string): string | undefined {
   return former && join(dirname(target), former);
 }
 
+/** Returns the absolute paths that match a pattern with forward slashes, apart from directories. */
 function expand(pattern: string, unreadable: Unreadable): string[] {
-  let hasFailed = false;
-  const paths = glob(pattern, {
-    list(directory) {
-      try {
-        return entriesOf(directory);
-      } catch {
-        hasFailed = true;
-        return [];
-      }
-    },
+  const [braces, choices = ''] = BRACES_WITH_SLASH.exec(pattern) ?? [];
+  if (braces !== undefined && !existsSync(dirname(pattern)))
+    return choices.split(',').flatMap((one) =>
+      expand(
+        pattern.replace(braces, () => one),
+        unreadable,
+      ),
+    );
+  const full = basename(pattern) === '**' ? `${pattern}/*` : pattern;
+  const forms = formsOf(basename(full));
+  return directoriesOf(dirname(full), unreadable).flatMap((cwd) => {
+    const entries = unreadable.attempt(cwd, () => readdirSync(cwd, { withFileTypes: true })) ?? [];
+    const matching = new Set(globSync(forms, { cwd }));
+    const present = entries.filter((entry) => matching.has(entry.name) && !isDirectory(cwd, entry));
+    const vacant = new Set(entries.flatMap((entry) => (entry.isFile() ? formerNames(entry.name) : [])));
+    for (const { name } of [...entries, { name: '' }]) vacant.delete(name);
+    return [
+      ...present.map(({ name }) => name),
+      ...vacant.values().filter((name) => forms.some((form) => matchesGlob(name, form))),
+    ].map((name) => join(cwd, name));
   });
-  // Report only unreadable directories that the pattern leads through. The glob library also enters directories in
-  // which nothing can match.
-  if (hasFailed)
-    for (const directory of directoriesOf(pattern.endsWith('**') ? `${pattern}/*` : pattern))
-      unreadable.attempt(resolve(directory), () => accessSync(directory, constants.R_OK | constants.X_OK));
-  return paths;
 }
 
 /**
- * Lists a directory for the glob library. Adds file entries for the names that rotated files had before their rotation,
- * and for links that cannot be followed, so that patterns match those too.
+ * The directories that a pattern matches, one level at a time. Those at its start that exist are taken literally, unless
+ * they have a `*`: a directory that a script has created by mistake must not hide all others.
  */
-function entriesOf(directory: string): Entry[] {
-  const entries = readdirSync(directory, { withFileTypes: true });
-  const names = new Set(entries.flatMap((entry) => (entry.isFile() ? formerNames(entry.name) : [])));
-  for (const entry of entries)
-    if (entry.isSymbolicLink() && !existsSync(join(directory, entry.name))) names.add(entry.name);
-    else names.delete(entry.name);
-  names.delete('');
-  const kind = { isFile: () => true, isDirectory: () => false, isSymbolicLink: () => false };
-  return [...entries, ...[...names].map((name) => ({ name, ...kind }))];
+function directoriesOf(pattern: string, unreadable: Unreadable): string[] {
+  if (pattern === dirname(pattern) || (!pattern.includes('*') && existsSync(pattern)))
+    return [resolve(pattern)];
+  const name = basename(pattern);
+  return directoriesOf(dirname(pattern), unreadable).flatMap((cwd) => {
+    if (!/[*?[{\\]/.test(name)) return [join(cwd, name)];
+    unreadable.attempt(cwd, () => accessSync(cwd, constants.R_OK | constants.X_OK));
+    const forms = formsOf(name).map((form) => `${form}/`);
+    return globSync(forms, { cwd, followSymlinks: true }).map((path) => join(cwd, path));
+  });
 }
 
-/** The directories that a pattern leads through. */
-function directoriesOf(pattern: string): string[] {
-  const parent = posix.dirname(pattern);
-  if (!/[*?[{]/.test(parent) || (!parent.includes('*') && existsSync(parent))) return [parent];
-  return [...directoriesOf(parent), ...glob(parent, { onlyDirectories: true })];
+function isDirectory(parent: string, entry: Dirent): boolean {
+  const path = join(parent, entry.name);
+  return entry.isSymbolicLink() ? existsSync(`${path}${sep}.`) : entry.isDirectory();
+}
+
+/**
+ * Translates a name for `fs.globSync`, which has no escapes, and takes parentheses for syntax and a backslash for a
+ * separator. Backslashes are tried both as parts of names, as systemd makes them, and as escapes.
+ */
+function formsOf(name: string): string[] {
+  const literal = (text: string) => (text === '\\' ? BACKSLASH : /[*?[(]/.test(text) ? `[${text}]` : text);
+  const translate = (token: string) => (token.startsWith('[') ? token : literal(token.slice(-1)));
+  const tokens = [/\[[^\]\\]+\]|[(\\]/g, /\[[^\]\\]+\]|\(|\\.?/gs];
+  return [...new Set(tokens.map((token) => name.replace(token, translate)))];
 }

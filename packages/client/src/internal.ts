@@ -6,6 +6,7 @@ export type { NodePool } from './connections/node-pool.ts';
 export { putDeadLetter } from './consumers/dead-letter.ts';
 export { checkedPatterns } from './consumers/group-options.ts';
 export { SerialLog } from './reads/serial-log.ts';
+export { stateHome } from './state-home.ts';
 export { appendBatch, appendUnkeyed } from './writes/append-batch.ts';
-export type { AppendRetries } from './writes/append-retries.ts';
+export { type AppendRetries, DEFAULT_RETRIES } from './writes/append-retries.ts';
 export { outcomesOf } from './writes/settled-writes.ts';

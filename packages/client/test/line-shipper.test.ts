@@ -6,7 +6,8 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { LineShipper } from '../src/pino/line-shipper.ts';
-import { type Line, RENEW_MS, Spool } from '../src/pino/spool.ts';
+import { RENEW_MS, Spool } from '../src/pino/spool.ts';
+import type { Line } from '../src/pino/spool-rows.ts';
 
 function newSpool(): Spool {
   const folder = temporaryFolder();

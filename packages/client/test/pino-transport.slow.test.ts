@@ -89,16 +89,17 @@ test('pino transport: a line whose outcome was unknown at the exit keeps its rec
   expect(readdirSync(folder.path, { recursive: true })).toHaveLength(1);
 });
 
-test('pino transport: lines wait for the same nodes and token', async () => {
+test('pino transport: lines wait for their cluster and token', async () => {
   await using cluster = await BareCluster.start(3);
   using folder = temporaryFolder();
   const [nodes, stateDir] = [Object.values(cluster.urls), folder.path];
   const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockReturnValue(new Promise(() => {}));
   await log({ nodes, stateDir, token: `mendlog_${'a'.repeat(12)}_hidden`, flushTimeoutMs: 1 });
-  await log({ nodes: nodes.slice(1), stateDir, flushTimeoutMs: 1 });
+  await log({ nodes: nodes.slice(2), stateDir, flushTimeoutMs: 1 });
+  await log({ nodes: nodes.slice(0, 1), stateDir, flushTimeoutMs: 1 }, ['"earlier"']);
   spy.mockRestore();
-  await log({ nodes, stateDir }, ['"own"']);
-  expect(await cluster.contents('logs', 'ALL')).toEqual(['own']);
+  await log({ nodes: nodes.slice(0, 2), stateDir }, ['"own"']);
+  expect(await cluster.contents('logs', 'ALL')).toEqual(['earlier', 'own']);
   expect(readdirSync(stateDir, { recursive: true })).toHaveLength(3);
 });
 

@@ -6,7 +6,9 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LineShipper } from '../src/pino/line-shipper.ts';
-import { type Line, Spool } from '../src/pino/spool.ts';
+import { Spool } from '../src/pino/spool.ts';
+import { type Line, lineRows } from '../src/pino/spool-rows.ts';
+import { hashOf, Tenant } from '../src/pino/tenant.ts';
 
 const LINES: Line[] = ['a', 'é \u2028', 'c'].map((text, i) => ({
   bytes: Buffer.from(text),
@@ -25,7 +27,7 @@ function scene() {
   const warn = (message: string) => void warnings.push(message);
   function open(destination = 'logs', tenant = destination): Spool {
     const spool = new Spool({ stateDir: folder.path, partition: 'app', destination, warn });
-    if (tenant !== '') spool.setTenant(tenant);
+    if (tenant !== '') spool.setTenant(new Tenant(tenant.split(',')));
     return spool;
   }
   const { directory } = open();
@@ -65,7 +67,7 @@ test('spool: lines stay with their tenant through a start that never reaches the
   const { open, warnings } = scene();
   const first = open('token1', '');
   first.append('1', LINES);
-  first.setTenant('shop');
+  first.setTenant(new Tenant(['a'], 'shop'));
   first.release();
   const offline = open('token1', '');
   expect(adopted(offline)).toEqual(LINES);
@@ -73,7 +75,7 @@ test('spool: lines stay with their tenant through a start that never reaches the
 
   const next = open('token2', '');
   expect([adopted(next), next.awaitsTenant, warnings]).toEqual([[], true, []]);
-  next.setTenant('shop');
+  next.setTenant(new Tenant(['a'], 'shop'));
   expect([adopted(next), warnings]).toEqual([LINES, []]);
 });
 
@@ -91,9 +93,56 @@ test('spool: a corrupt or incomplete line is reported, and the others are kept',
   spool.append('1', LINES);
   spool.release();
   for (const file of files())
-    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(' a\n', ' b\n').slice(0, -1));
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(' a\n', ' b\n').slice(0, -19));
   expect(adopted(open())).toEqual([LINES[1]]);
   expect(warnings).toEqual([expect.stringMatching(/^dropping lines: 2 in .* are corrupt or incomplete$/)]);
+});
+
+const MANY: Line[] = Array.from({ length: 100 }, (_, i) => ({
+  bytes: Buffer.from(`{"n":${i},"msg":"${'x'.repeat(i % 9)}"}`),
+  key: Buffer.alloc(16, i),
+}));
+
+test('spool: the report counts each line that a zeroed block or a truncation has taken', () => {
+  const { open, files, warnings } = scene();
+  for (let at = 0; at < 6000; at += 97)
+    for (const damage of [
+      (bytes: Buffer) => bytes.fill(0, at, Math.min(at + 2048, bytes.length)),
+      (bytes: Buffer) => bytes.subarray(0, at + 18),
+    ]) {
+      const spool = open();
+      spool.append('1', MANY.slice(0, 30));
+      spool.append('1', MANY.slice(30));
+      spool.release();
+      for (const file of files()) fs.writeFileSync(file, damage(fs.readFileSync(file)));
+      const next = open();
+      const lost = MANY.length - adopted(next).length;
+      expect(warnings.splice(0)).toEqual([expect.stringContaining(`dropping lines: ${lost} in`)]);
+      next.remove('1');
+    }
+});
+
+test.each([
+  { before: 'a', after: 'a,b', isSent: true },
+  { before: 'a,b,c', after: 'c/,d', isSent: true },
+  { before: [...'abcdefghijklmnopqrst'].join(), after: [...'bcdefghijklmnopqrstuvw'].join(), isSent: true },
+  { before: 'a,b', after: 'c,d', isSent: false },
+])('spool: lines go to addresses that overlap with theirs (%j)', ({ before, after, isSent }) => {
+  const { open } = scene();
+  const spool = open(before);
+  spool.append('1', LINES);
+  spool.release();
+  const otherPrefix = open('token', '');
+  otherPrefix.setTenant(new Tenant(after.split(','), 'shop.'));
+  expect([adopted(otherPrefix), adopted(open(after))]).toEqual([[], isSent ? LINES : []]);
+});
+
+test("spool: an earlier release's file is sent after addresses were added, and its damage is estimated", () => {
+  const { open, directory, warnings } = scene();
+  const name = `v1.${hashOf('app')}${hashOf('b,d').repeat(2)}.1.host-1-0.released`;
+  fs.writeFileSync(join(directory, name), lineRows(MANY).fill(0, 2000, 4200));
+  expect(adopted(open('e,d,c,b,a'))).toHaveLength(65);
+  expect(warnings).toEqual([expect.stringContaining('dropping lines: about 35 in')]);
 });
 
 test('spool: the limit applies to the lines of all earlier starts together', async () => {

@@ -1,4 +1,5 @@
 /** The console's tRPC client: plain HTTP, which every proxy passes, with the token entered at sign-in. */
+import { tokenIdOf } from '@mendlog/core';
 import type { AppRouter } from '@mendlog/node';
 import { createTRPCClient, httpBatchStreamLink } from '@trpc/client';
 import type { inferRouterOutputs } from '@trpc/server';
@@ -13,7 +14,7 @@ const BATCH_CALLS_MAX = 10;
 export const token = {
   get: () => sessionStorage.getItem(TOKEN_KEY) ?? '',
   /** The part of the token that identifies it in the list of tokens. */
-  id: (): string | undefined => token.get().split('_')[1],
+  id: (): string | undefined => tokenIdOf(token.get()),
   set(text: string): void {
     if (text === '') sessionStorage.removeItem(TOKEN_KEY);
     else sessionStorage.setItem(TOKEN_KEY, text);

@@ -23,6 +23,7 @@ export { RetryBudget } from './common/retry-budget.ts';
 export { type DecodedSecret, decodeSecret } from './common/secret-decoding.ts';
 export { characterStart, partsOf } from './common/split-value.ts';
 export { UNITS_MS } from './common/time-units.ts';
+export { tokenIdOf } from './common/token-id.ts';
 export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.ts';
 export {
   CELL_BYTES,

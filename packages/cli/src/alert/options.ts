@@ -1,11 +1,10 @@
 /** Checks the options of `mendlog alert` before it starts. Each function throws BAD_CONFIG. */
 import { readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
-import { MendlogError, messageOf, textOf } from '@mendlog/core';
+import { join } from 'node:path';
+import { stateHome } from '@mendlog/client/internal';
+import { MendlogError, messageOf, textOf, tokenIdOf } from '@mendlog/core';
 import { sha256 } from '../common/locked-state.ts';
 import { targetOf } from '../connection/connect-cluster.ts';
-import { environmentToken } from '../connection/token-variable.ts';
 import { patternsOf } from '../search/partition-argument.ts';
 import type { CheckOptions } from './cluster-calls.ts';
 import { type AlertRule, expectFilter } from './rule.ts';
@@ -47,20 +46,15 @@ export function ruleOf(names: string, query: string, options: AlertOptions): Ale
 /** An alert that keeps posting always has a state, so that a restart neither loses nor repeats a message. */
 export function stateDirectoryOf(options: AlertOptions): string | undefined {
   if (options.state !== undefined || options.once) return options.state;
-  const { urls, isSecretFlag } = targetOf(options);
+  const { urls, token } = targetOf(options);
   // Tokens with different prefixes see different partitions under the same names.
-  const tokenId = isSecretFlag ? undefined : environmentToken()?.split('_')[1];
-  const source = sha256(JSON.stringify([urls.toSorted(), tokenId])).slice(0, 16);
-  return join(process.env.XDG_STATE_HOME || join(home(), '.local', 'state'), 'mendlog-alert', source);
-}
-
-function home(): string {
+  const source = sha256(JSON.stringify([urls.toSorted(), token && tokenIdOf(token)])).slice(0, 16);
   try {
-    if (isAbsolute(homedir())) return homedir();
-  } catch {
-    // A user ID without an account has none.
+    return join(stateHome(), 'mendlog-alert', source);
+  } catch (cause) {
+    const message = "there is no home directory for the alert's state: specify --state";
+    throw new MendlogError('BAD_CONFIG', message, { cause });
   }
-  throw new MendlogError('BAD_CONFIG', "there is no home directory for the alert's state: specify --state");
 }
 
 export function intervalMsOf({

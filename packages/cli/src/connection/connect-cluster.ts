@@ -66,8 +66,13 @@ export function targetOf(options: ClusterOptions): Target {
     urls,
     isNamed: given.length > 0,
     secretFile: config.secretFile,
-    isSecretFlag: secretFile !== undefined,
+    token: tokenOf(options),
   };
+}
+
+/** MENDLOG_TOKEN grants less than the secret, so it takes precedence unless the user gave `--secret-file`. */
+export function tokenOf({ secretFile }: ClusterOptions): string | undefined {
+  return secretFile === undefined ? environmentToken() : undefined;
 }
 
 interface Target {
@@ -75,17 +80,16 @@ interface Target {
   /** The user gave the addresses. */
   readonly isNamed: boolean;
   readonly secretFile: string | undefined;
-  /** The user gave `--secret-file`. Otherwise MENDLOG_TOKEN takes precedence, because it grants less than the secret. */
-  readonly isSecretFlag: boolean;
+  readonly token: string | undefined;
 }
 
 /** Like connectCluster(), for addresses that are already chosen. */
 export async function connectTo(
-  { urls, isNamed, secretFile, isSecretFlag }: Target,
+  { urls, isNamed, secretFile, token }: Target,
   signal: AbortSignal,
   clientOptions: Tuning,
 ): Promise<RunningCluster> {
-  const [secret, token] = [readSecret(secretFile), isSecretFlag ? undefined : environmentToken()];
+  const secret = readSecret(secretFile);
   const credentials = token === undefined ? { secret } : { token, secret };
   useCredentials({ ...credentials, isNamed });
   const { url, health } = await firstToRespond(urls, signal);

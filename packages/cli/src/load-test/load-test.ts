@@ -4,7 +4,7 @@ import { codeOf, MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import type { LatencyHistogram, LatencySummary } from '@mendlog/node/latency-histogram';
 import { readConfig } from '../common/config.ts';
-import { connectTo, localUrls } from '../connection/connect-cluster.ts';
+import { connectTo, localUrls, tokenOf } from '../connection/connect-cluster.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
 import { Load, type LoadOptions } from './load.ts';
 
@@ -33,12 +33,7 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   const { seconds, writers, valueBytes, partitions, consistency, readShare } = options;
   // Only the local cluster, whatever MENDLOG_CLUSTER and `peers` say: the test leaves its records behind.
   const urls = localUrls(config['ports.base']);
-  const target = {
-    urls,
-    isNamed: false,
-    secretFile: config.secretFile,
-    isSecretFlag: secretFile !== undefined,
-  };
+  const target = { urls, isNamed: false, secretFile: config.secretFile, token: tokenOf(options) };
   await using cluster = await connectTo(target, signal, { consistency }).catch((cause: unknown) => {
     if (codeOf(cause) !== 'UNREACHABLE') throw cause;
     const hint = 'start one with npm start, or specify its first port with --base-port';

@@ -12,12 +12,14 @@ import {
   LIMITS,
   MendlogError,
   namesOf,
+  tokenIdOf,
 } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
 import { batcherOf, type ClientOptions, createClientWithRetries, poolOf } from '../client.ts';
 import { BACKOFF, LineShipper, type Target } from './line-shipper.ts';
 import { Spool } from './spool.ts';
+import { Tenant } from './tenant.ts';
 
 /** The `options` of the transport. */
 export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'consistency'> {
@@ -83,11 +85,11 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
   checkPartitionName(partition);
   checkRange('bufferBytesMax', bufferBytesMax, Number.MAX_SAFE_INTEGER);
   checkRange('flushTimeoutMs', flushTimeoutMs, FLUSH_TIMEOUT_MS_MAX);
-  // A token decides the cluster and the tenant. Only its ID is used, which is not secret.
-  const tokenId = String(token).split('_')[1];
-  const cluster = [nodes].flat().sort().join();
-  const spool = new Spool({ stateDir, partition, destination: tokenId ?? cluster, warn });
-  if (tokenId === undefined) spool.setTenant(cluster);
+  const addresses = [nodes].flat().sort();
+  // A token decides the cluster and the tenant.
+  const tokenId = token === undefined ? undefined : (tokenIdOf(String(token).trim()) ?? String(token));
+  const spool = new Spool({ stateDir, partition, destination: tokenId ?? addresses.join(), warn });
+  if (tokenId === undefined) spool.setTenant(new Tenant(addresses));
   const client = createClientWithRetries(
     { nodes, token, secret, consistency },
     { backoff: BACKOFF, budgetAfter: (error) => shipper.budgetAfter(error) },
@@ -113,8 +115,7 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     async findTenant() {
       const own = (await client.tokens()).find(({ id }) => id === tokenId);
       // A token that an embedding application has accepted has no known prefix, so it shares no lines.
-      if (own === undefined) return String(tokenId);
-      return own.prefix === undefined ? cluster : `${cluster} ${own.prefix}`;
+      return own === undefined ? new Tenant([String(tokenId)]) : new Tenant(addresses, own.prefix);
     },
     warn,
   });

@@ -22,7 +22,9 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { settled } from '../writes/settled-writes.ts';
 import type { WriteResult } from '../writes/write-run.ts';
-import { hexOf, type Line, RENEW_MS, type Spool } from './spool.ts';
+import { RENEW_MS, type Spool } from './spool.ts';
+import { hexOf, type Line } from './spool-rows.ts';
+import type { Tenant } from './tenant.ts';
 
 export interface LineShipperOptions {
   readonly runtime: Runtime;
@@ -32,7 +34,7 @@ export interface LineShipperOptions {
   /** Returns whether the cluster was shut down on purpose, in which case a flush does not wait for it. */
   readonly isClusterStopped?: () => boolean;
   /** Asks the cluster for the spool's tenant, if that is unknown. */
-  readonly findTenant?: () => Promise<string>;
+  readonly findTenant?: () => Promise<Tenant>;
   readonly warn: (message: string) => void;
 }
 
@@ -161,8 +163,10 @@ export class LineShipper {
 
   #adopt(): void {
     const { spool, bufferBytesMax } = this.#options;
-    for (const { id, lines } of spool.adopt(() => this.#bufferBytes < bufferBytesMax))
+    for (const { id, lines, lost } of spool.adopt(() => this.#bufferBytes < bufferBytesMax)) {
+      this.#dropped += lost;
       this.#schedule({ id, lines, isAdopted: true, unsaved: [] }, bytesOf(lines));
+    }
   }
 
   /** A failure is not reported, because the appends meet it too. The next renewal asks again. */

@@ -1,24 +1,27 @@
 /**
  * Keeps each batch of lines in a file until the cluster has acknowledged it, so that it outlives the process.
  *
- *   file name   v1.<partition><destination>[<tenant>].<first append key>.<host>-<process ID>-<random>[.released]
- *   line        <CRC-32 of the rest> <append key> <text>
+ *   v1.<partition><destination>[<tenant>].<first append key>.<host>-<process ID>-<random>[.released]
  *
- * A process may take over a file of its partition that has its destination or its tenant, so lines also outlive a token.
+ * A process may take over a file of its partition that has its destination or its tenant, so lines also outlive a token,
+ * and a change of the addresses.
  * It takes over an abandoned file by renaming it, which only one process can do. The lines keep their append
  * keys, so the cluster stores them once even if the former owner has sent them, or is still alive.
  */
-import { createHash } from 'node:crypto';
 import fs from 'node:fs';
-import { homedir, hostname, tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { crc32 } from 'node:zlib';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { stateHome } from '../state-home.ts';
+import { countRow, hexOf, type Line, lineRows, readRows } from './spool-rows.ts';
+import { hashOf, type Tenant } from './tenant.ts';
 
-export interface Line {
-  readonly bytes: Buffer;
-  readonly key: Uint8Array;
+interface AdoptedFile {
+  readonly id: string;
+  readonly lines: Line[];
+  /** The number of lines that are corrupt or missing. */
+  readonly lost: number;
 }
 
 export interface SpoolOptions {
@@ -35,6 +38,7 @@ export const RENEW_MS = 5000;
 const LEASE_MS = 30_000;
 /** How long the files of a destination stay once no process uses it. */
 const UNUSED_DAYS_MAX = 30;
+const EMPTY_FILE = { end: countRow(0).length, count: 0 };
 const RELEASED = '.released';
 const FILE_NAME = /^v1\.(\w{24})(\w{24})(\w*)\.(\w+)\.((\w+)-(\d+)-\w+)(\.released)?$/;
 
@@ -46,12 +50,15 @@ export class Spool {
   readonly #warn: (message: string) => void;
   readonly #host = hashOf(hostname());
   readonly #owner = `${this.#host}-${process.pid}-${hexOf(systemRuntime.randomBytes(4))}`;
-  /** The size of each file that this process owns, by its ID: the append key of its first line. */
-  readonly #sizes = new Map<string, number>();
-  #tenant = '';
+  /** The files that this process owns, by ID: the append key of the first line. `end` is the offset after the last. */
+  readonly #files = new Map<string, { readonly end: number; readonly count: number }>();
+  #tenant: Tenant | undefined;
+  /** The tenant in the names of those files. Until the cluster responds, it is that of this token's earlier files. */
+  #label = '';
   #lastFailure: unknown;
-  /** The other destinations that have left files for this partition, and whether each has been reported. */
-  readonly #others = new Map<string, boolean>();
+  #hasSeenOthers = false;
+  /** The other destinations whose files have been reported. */
+  readonly #reported = new Set<string>();
 
   /** Throws BAD_CONFIG if there is no private directory to write to. */
   constructor({ stateDir, partition, destination, warn }: SpoolOptions) {
@@ -63,105 +70,102 @@ export class Spool {
   }
 
   get hasTenant(): boolean {
-    return this.#tenant !== '';
+    return this.#tenant !== undefined;
   }
 
   /** Whether there are files that may turn out to be this tenant's. */
   get awaitsTenant(): boolean {
-    return !this.hasTenant && this.#others.size > 0;
+    return !this.hasTenant && this.#hasSeenOthers;
   }
 
   /** Says to which cluster and prefix the lines go. */
-  setTenant(tenant: string): void {
-    this.#renameAll(hashOf(tenant));
+  setTenant(tenant: Tenant): void {
+    this.#tenant = tenant;
+    this.#renameAll(tenant.label);
   }
 
   /** Adds lines to a file. If it throws, the next call overwrites what was written. */
   append(id: string, lines: readonly Line[]): void {
-    const size = this.#sizes.get(id) ?? 0;
-    const rows = lines.map(({ bytes, key }) => rowOf(`${hexOf(key)} ${bytes.toString()}`));
-    const bytes = Buffer.from(`\n${rows.join('\n')}`);
+    const before = this.#files.get(id) ?? EMPTY_FILE;
+    const [rows, count] = [lineRows(lines), before.count + lines.length];
     // A cleaner of temporary files may have removed the directory.
     makePrivate(this.directory);
     const file = fs.openSync(this.#pathOf(id), fs.constants.O_WRONLY | fs.constants.O_CREAT, 0o600);
-    this.#sizes.set(id, size);
+    this.#files.set(id, before);
     try {
-      for (let at = 0; at < bytes.length;) at += fs.writeSync(file, bytes, at, bytes.length - at, size + at);
+      writeAt(file, before.end, Buffer.concat([rows, countRow(count)]));
+      writeAt(file, 0, countRow(count));
     } finally {
       fs.closeSync(file);
     }
-    this.#sizes.set(id, size + bytes.length);
+    this.#files.set(id, { end: before.end + rows.length, count });
   }
 
   remove(id: string): void {
-    if (this.#sizes.delete(id)) this.#try(() => fs.unlinkSync(this.#pathOf(id)));
+    if (this.#files.delete(id)) this.#try(() => fs.unlinkSync(this.#pathOf(id)));
   }
 
   /** Shows other processes that this one is alive. */
   renew(): void {
-    for (const id of this.#sizes.keys()) this.#try(() => touch(this.#pathOf(id)));
+    for (const id of this.#files.keys()) this.#try(() => touch(this.#pathOf(id)));
   }
 
   /** Leaves the files to the next process. */
   release(): void {
-    for (const id of this.#sizes.keys())
+    for (const id of this.#files.keys())
       this.#try(() => fs.renameSync(this.#pathOf(id), this.#pathOf(id) + RELEASED));
-    this.#sizes.clear();
+    this.#files.clear();
   }
 
   /** Takes over abandoned files, oldest first, for as long as `hasCapacity()`. */
-  *adopt(hasCapacity: () => boolean): Generator<{ readonly id: string; readonly lines: Line[] }> {
+  *adopt(hasCapacity: () => boolean): Generator<AdoptedFile> {
     const names = this.#try(() => fs.readdirSync(makePrivate(this.directory))) ?? [];
     for (const name of names.sort()) {
-      const [, partition, destination = '', tenant = '', id, owner, host, pid, released] =
+      const [, partition, destination = '', label = '', id, owner, host, pid, released] =
         FILE_NAME.exec(name) ?? [];
-      if (id === undefined || owner === this.#owner || this.#sizes.has(id)) continue;
+      if (id === undefined || owner === this.#owner || this.#files.has(id)) continue;
       const path = join(this.directory, name);
       const idleMs =
         systemRuntime.wallMs() - (this.#try(() => fs.statSync(path).mtimeMs) ?? Number.POSITIVE_INFINITY);
       const isAbandoned =
         released !== undefined || idleMs > LEASE_MS || (host === this.#host && !isRunning(Number(pid)));
-      const isOwn = destination === this.#destination || (tenant || destination) === this.#tenant;
+      const isOwn = destination === this.#destination || this.#tenant?.owns(label || destination);
       if (partition !== this.#partition || !isOwn) {
         if (idleMs > UNUSED_DAYS_MAX * 86_400_000) this.#try(() => this.#expire(path));
         else if (partition === this.#partition && isAbandoned) this.#noteOther(destination);
         continue;
       }
-      if (!this.hasTenant && tenant !== '') this.#renameAll(tenant);
-      const lines = isAbandoned && hasCapacity() ? this.#try(() => this.#take(id, path)) : undefined;
-      if (lines !== undefined) yield { id, lines };
+      if (this.#label === '' && label !== '') this.#renameAll(label);
+      const file = isAbandoned && hasCapacity() ? this.#try(() => this.#take(id, path)) : undefined;
+      if (file !== undefined) yield file;
     }
   }
 
-  #take(id: string, path: string): Line[] {
-    const rows = fs.readFileSync(path, 'utf8').split('\n');
+  #take(id: string, path: string): AdoptedFile {
+    const { lines, lost, isEstimate } = readRows(fs.readFileSync(path, 'utf8'));
     touch(path);
     fs.renameSync(path, this.#pathOf(id));
-    this.#sizes.set(id, 0);
-    const intact = rows.filter((row) => row === rowOf(row.slice(9)) && row.length > 41);
-    const corrupt = rows.filter((row) => row !== '').length - intact.length;
-    if (corrupt > 0) this.#warn(`dropping lines: ${corrupt} in ${path} are corrupt or incomplete`);
-    return intact.map((row) => ({
-      key: Buffer.from(row.slice(9, 41), 'hex'),
-      bytes: Buffer.from(row.slice(42)),
-    }));
+    this.#files.set(id, EMPTY_FILE);
+    if (lost > 0)
+      this.#warn(`dropping lines: ${isEstimate ? 'about ' : ''}${lost} in ${path} are corrupt or incomplete`);
+    return { id, lines, lost };
   }
 
   /** Reports lines that are not sent, because they may be another tenant's. */
   #noteOther(destination: string): void {
-    if (this.#others.get(destination)) return;
-    this.#others.set(destination, this.hasTenant);
+    this.#hasSeenOthers = true;
+    if (!this.hasTenant || this.#reported.has(destination)) return;
+    this.#reported.add(destination);
     const files = join(this.directory, `v1.${this.#partition}${destination}*`);
-    if (this.hasTenant)
-      this.#warn(
-        `lines for ${this.#name} wait under another tenant or cluster; if they are yours, pipe cut -c43- ${files} into mendlog append ${this.#name} --format json, and delete those files`,
-      );
+    this.#warn(
+      `lines for ${this.#name} wait under another tenant or cluster; if they are yours, pipe cut -c43- ${files} into mendlog append ${this.#name} --format json, and delete those files`,
+    );
   }
 
-  #renameAll(tenant: string): void {
-    for (const id of this.#sizes.keys())
-      this.#try(() => fs.renameSync(this.#pathOf(id), this.#pathOf(id, tenant)));
-    this.#tenant = tenant;
+  #renameAll(label: string): void {
+    for (const id of this.#files.keys())
+      this.#try(() => fs.renameSync(this.#pathOf(id), this.#pathOf(id, label)));
+    this.#label = label;
   }
 
   #expire(path: string): void {
@@ -171,8 +175,8 @@ export class Spool {
     );
   }
 
-  #pathOf(id: string, tenant = this.#tenant): string {
-    return join(this.directory, `v1.${this.#partition}${this.#destination}${tenant}.${id}.${this.#owner}`);
+  #pathOf(id: string, label = this.#label): string {
+    return join(this.directory, `v1.${this.#partition}${this.#destination}${label}.${id}.${this.#owner}`);
   }
 
   /** Runs a step whose failure loses no line. A file is missing if another process has taken it. */
@@ -188,18 +192,13 @@ export class Spool {
   }
 }
 
-export function hexOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('hex');
-}
-
-function rowOf(text: string): string {
-  return `${crc32(text).toString(16).padStart(8, '0')} ${text}`;
+function writeAt(file: number, position: number, bytes: Buffer): void {
+  for (let at = 0; at < bytes.length;) at += fs.writeSync(file, bytes, at, bytes.length - at, position + at);
 }
 
 function chooseDirectory(stateDir: string | undefined): string {
-  const userState = (): string => process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state');
   const failures: string[] = [];
-  for (const parent of stateDir === undefined ? [userState, tmpdir] : [() => stateDir]) {
+  for (const parent of stateDir === undefined ? [stateHome, tmpdir] : [() => stateDir]) {
     try {
       const directory = makePrivate(resolve(parent(), `mendlog-pino-${process.geteuid?.() ?? 'user'}`));
       fs.accessSync(directory, fs.constants.W_OK);
@@ -239,8 +238,4 @@ function isRunning(pid: number): boolean {
   } catch (thrown) {
     return codeOf(thrown) !== 'ESRCH';
   }
-}
-
-function hashOf(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 24);
 }

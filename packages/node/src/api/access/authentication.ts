@@ -6,10 +6,9 @@
  * and a token is reported as unknown only after a majority was asked for it.
  */
 
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, tokenIdOf } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { OWNER_PROOF, ownerProof } from '@mendlog/transport/psk';
-import { tokenIdOf } from '../../cluster/tokens/token-format.ts';
 import type { TokenStore } from '../../cluster/tokens/token-store.ts';
 import type { TokenSync } from '../../cluster/tokens/token-sync.ts';
 import { carriesToken } from '../../common/cluster-secret.ts';

@@ -8,7 +8,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 
 const ID_BYTES = 6;
 const SECRET_BYTES = 20;
-const TOKEN = /^mendlog_([0-9a-f]{12})_[0-9a-f]{40}$/;
+const TOKEN_LENGTH = 'mendlog__'.length + 2 * (ID_BYTES + SECRET_BYTES);
 
 interface NewToken {
   readonly id: string;
@@ -23,17 +23,13 @@ export function newToken(runtime: Runtime): NewToken {
   return { id, hash: hashOf(secret), text: `mendlog_${id}_${secret}` };
 }
 
-/** Returns the ID in a token string, or undefined if the text is not a token. */
-export function tokenIdOf(text: string): string | undefined {
-  return TOKEN.exec(text)?.[1];
-}
-
 /** The token strings that have matched an entry's hash. Hashing each would take a tenth of a small request's time. */
 const matched = new WeakMap<object, Uint8Array>();
 
 /** Whether a string, of which `tokenIdOf` has returned the entry's ID, is that token. It compares in constant time. */
 export function isTokenOf(entry: { readonly hash: string }, text: string): boolean {
   const [known, presented] = [matched.get(entry), Buffer.from(text)];
+  if (presented.length !== TOKEN_LENGTH) return false;
   if (known !== undefined) return timingSafeEqual(known, presented);
   const [expected, actual] = [Buffer.from(entry.hash), Buffer.from(hashOf(text.slice(-2 * SECRET_BYTES)))];
   if (expected.length !== actual.length || !timingSafeEqual(expected, actual)) return false;

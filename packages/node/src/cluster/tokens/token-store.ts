@@ -1,9 +1,11 @@
 /** The tokens that this process knows: in memory and, on a node, on disk. */
+
 import { createHash } from 'node:crypto';
 import type { NodeNotes } from '@mendlog/core';
+import { tokenIdOf } from '@mendlog/core';
 import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core/cluster';
 import type { Clocks } from '../../peers/clocks.ts';
-import { isTokenOf, tokenIdOf } from './token-format.ts';
+import { isTokenOf } from './token-format.ts';
 
 export interface TokenStoreOptions {
   readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;

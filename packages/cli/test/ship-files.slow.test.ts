@@ -307,6 +307,7 @@ const ENCODINGS: [string, (text: string) => Buffer][] = [
 test.each(ENCODINGS)('ship: only a line over 1 MiB is split, between characters (%s)', async (_, encode) => {
   const [longest, huge] = ['x'.repeat(MIB), `a${'😀'.repeat(0.75 * MIB)}`];
   writeFileSync(at('app.log'), encode(`one Āਊ Āਊ一\r\n\r\n${longest}\r\n${huge}\r\nlast`));
+  utimesSync(at('app.log'), 0, 0);
   start('*.log');
   const [first, second, ...parts] = await drain({ once: true });
   expect([first, second === longest, parts.pop(), parts.join('') === huge]).toEqual([
@@ -354,6 +355,43 @@ test.each(['utf8', 'utf16le'] as const)(
     start('*.log', stop());
     appendFileSync(at('app.log'), text.slice(cut), encoding);
     expect([...first, ...(await drain())]).toEqual(events.map((event) => JSON.stringify(event)));
+  },
+);
+
+test.each(['utf8', 'utf16le'] as const)(
+  'ship --once: lines are whole, wherever the writer has paused (%s)',
+  async (encoding) => {
+    const expected = ['INFO grüß', 'ERROR 🙂\n\tat a.B(B.java:1)', '{"a":{"b":1}}'];
+    const bytes = Buffer.from(`\ufeff${expected.join('\n')}`, encoding);
+    let state: ShipState | undefined;
+    const records: string[] = [];
+    for (let end = 4; end <= bytes.length; end++) {
+      // After a whole line, nothing shows that a trace will follow.
+      if (bytes.subarray(0, end).toString(encoding).endsWith('\n') && end < bytes.length) continue;
+      writeFileSync(at('app.log'), bytes.subarray(0, end), { flag: end === 4 ? 'w' : 'r+' });
+      start('*.log', state);
+      records.push(...(await drain({ once: true }, 3)));
+      expect([tracker.isCaughtUp, tracker.isIncomplete], `at ${end}`).toEqual([true, end < bytes.length]);
+      state = stop();
+    }
+    expect(records).toEqual(expected);
+  },
+);
+
+test.each([
+  ['iled\nINFO next\n', ['ERROR payment failed', 'INFO next']],
+  ['\nINFO next\n', ['INFO next']],
+])(
+  'ship --once: a finished file needs no last newline, and a line that continues is stored whole (%j)',
+  async (rest, later) => {
+    writeFileSync(at('app.log'), 'INFO started\nERROR payment fa');
+    utimesSync(at('app.log'), 0, 0);
+    start('*.log');
+    expect(await drain({ once: true })).toEqual(['INFO started', 'ERROR payment fa']);
+    const state = stop();
+    appendFileSync(at('app.log'), rest);
+    start('*.log', state);
+    expect(await drain({ once: true })).toEqual(later);
   },
 );
 

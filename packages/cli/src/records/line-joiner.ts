@@ -7,6 +7,8 @@
  * this way are reported together, in the order of their first lines. So the reported records always cover a prefix of
  * the input, and a shipper can resume after them.
  *
+ * The further lines of an exception's message look like any text, so they are held until a later line shows what they are.
+ *
  * A record also ends when it is full, or when a live input pauses. Its remaining lines then form the next.
  */
 
@@ -14,7 +16,15 @@ import { setFlagsFromString } from 'node:v8';
 import { LIMITS } from '@mendlog/core';
 import { isBlank } from '@mendlog/node/split-input';
 import { type ContainerLine, headOf, joinLines, plainLine, unwrapLine } from './container-lines.ts';
-import { continueRecord, type PlainKind, plainKindOf, startRecord, type TraceState } from './stack-traces.ts';
+import {
+  continueRecord,
+  judgeMessageLine,
+  mayContinue,
+  type PlainKind,
+  plainKindOf,
+  startRecord,
+  type TraceState,
+} from './stack-traces.ts';
 
 /** `traces` joins only lines that show themselves to be continuations. `auto` also joins any text without a time. */
 export type Multiline = RegExp | 'traces' | 'auto';
@@ -33,6 +43,11 @@ interface PendingRecord {
   trace?: TraceState | undefined;
 }
 
+interface HeldLine {
+  readonly bytes: Buffer;
+  readonly inner: ContainerLine;
+}
+
 export class LineJoiner {
   readonly #firstLine: Multiline;
   readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
@@ -41,6 +56,8 @@ export class LineJoiner {
   /** A plain line that is the only one not reported yet. It is examined only if the next line may continue it. */
   #plain: Buffer | undefined;
   #plainKind: PlainKind | undefined;
+  /** The doubtful lines after the only pending record. `#lineCount` and `#storedBytes` include them. */
+  #held: HeldLine[] = [];
   #lineCount = 0;
   #overlaps = 0;
   /** Size of the pending lines as JSON strings, which is their largest stored form. */
@@ -71,6 +88,7 @@ export class LineJoiner {
       this.#examine(bytes);
       return;
     }
+    while (this.#held.length > 0) if (this.#holdOrSettle(bytes)) return;
     // JSON needs no decoding at all, unless it starts like Docker's `{"log":`.
     const isJson =
       bytes[0] === OPENING_BRACE && bytes[1] === QUOTE && (bytes[2] !== LETTER_L || bytes[4] !== LETTER_G);
@@ -96,13 +114,13 @@ export class LineJoiner {
     const text = bytes.toString();
     const rule = this.#firstLine;
     const inner = typeof rule === 'string' ? unwrapLine(bytes, text) : plainLine(bytes, text);
-    // The two quotes that JSON.stringify() adds are as long as the escaped line break between joined lines.
-    const storedBytes = Buffer.byteLength(JSON.stringify(text));
+    const storedBytes = storedBytesOf(text);
     const own = this.#pending.findLast(({ last }) => last.source === inner.source);
     const isFirst =
       typeof rule === 'string'
         ? own === undefined || !continues(own, inner, rule === 'auto')
         : rule.test(text);
+    if (isFirst && own?.trace && this.#pending.length === 1 && this.#holdOrSettle(bytes)) return;
     this.#hasMatched ||= isFirst;
     const overlaps =
       inner.source !== '' && !own?.last.isPartial && this.#pending.some(({ last }) => last.isPartial);
@@ -119,8 +137,58 @@ export class LineJoiner {
     if (isFull || !this.#hasMatched) this.flush();
   }
 
+  /**
+   * Holds a line that may be a part of the pending record's message, and returns true. Otherwise settles the lines that
+   * are held: they join that record, or are added again as the start of the next. No line means the end of the input.
+   */
+  #holdOrSettle(bytes?: Buffer): boolean {
+    const [record] = this.#pending;
+    if (record?.trace === undefined) return false;
+    const text = bytes?.toString() ?? '';
+    const inner = bytes && unwrapLine(bytes, text);
+    const last = this.#held.at(-1)?.inner ?? record.last;
+    const follows = inner?.source === last.source && !isAfterGap(last, inner);
+    const verdict =
+      follows && last.isPartial
+        ? 'doubtful'
+        : judgeMessageLine(record.trace, follows ? inner.text : undefined, this.#held.length);
+    const storedBytes = this.#storedBytes + storedBytesOf(text);
+    const fits = storedBytes < LIMITS.valueBytesMax && this.#lineCount + 1 < LINES_MAX;
+    if (bytes && inner && verdict === 'doubtful' && fits) {
+      this.#held.push({ bytes, inner });
+      this.#storedBytes = storedBytes;
+      this.#lineCount++;
+      return true;
+    }
+    const held = this.#held.splice(0);
+    if (verdict === 'confirms') {
+      record.lines.push(...held.map((line) => line.inner));
+      record.last = last;
+    } else if (held.length > 0) {
+      this.flush();
+      for (const line of held) this.add(line.bytes);
+    }
+    return false;
+  }
+
+  /** Like `flush()`, but keeps the latest record if an incomplete line, which starts with `start`, may continue it. */
+  flushBefore(start: Buffer): void {
+    const [rule, plain] = [this.#firstLine, this.#plain];
+    this.#plain = undefined;
+    if (plain !== undefined) this.#examine(plain);
+    const record = this.#pending.at(-1);
+    if (record === undefined) return;
+    const { text } = unwrapLine(start, start.toString());
+    const isKept =
+      typeof rule === 'string'
+        ? record.last.isPartial || mayContinue(traceOf(record), text, rule === 'auto')
+        : !rule.test(start.toString());
+    if (!isKept) this.flush();
+  }
+
   /** Reports all lines that have been added. */
   flush(): void {
+    while (this.#held.length > 0) this.#holdOrSettle();
     const plain = this.#plain;
     const pending = this.#pending;
     this.#plain = undefined;
@@ -165,15 +233,26 @@ export class LineJoiner {
   }
 }
 
-/** Whether a line continues the latest record of its stream. Advances that record's `trace`. */
-function continues(record: PendingRecord, { text, time = '' }: ContainerLine, joinsText: boolean): boolean {
-  const { lines, last } = record;
-  if (last.isPartial) return true;
-  record.trace = continueRecord(
-    record.trace ?? startRecord(lines.map((part) => part.text).join('')),
-    text,
-    joinsText,
-  );
-  // Also end the record at a long gap between the envelopes' timestamps, as a pause in a live input would.
-  return record.trace !== undefined && !(Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX);
+/** Whether a line continues the latest record of its stream. If so, advances that record's `trace`. */
+function continues(record: PendingRecord, line: ContainerLine, joinsText: boolean): boolean {
+  if (record.last.isPartial) return true;
+  record.trace = traceOf(record);
+  const next = continueRecord(record.trace, line.text, joinsText);
+  if (next === undefined || isAfterGap(record.last, line)) return false;
+  record.trace = next;
+  return true;
+}
+
+function traceOf({ trace, lines }: PendingRecord): TraceState {
+  return trace ?? startRecord(lines.map((part) => part.text).join(''));
+}
+
+/** A long gap between the envelopes' timestamps ends a record, as a pause in a live input would. */
+function isAfterGap(last: ContainerLine, { time = '' }: ContainerLine): boolean {
+  return Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX;
+}
+
+/** The two quotes that JSON.stringify() adds are as long as the escaped line break between joined lines. */
+function storedBytesOf(text: string): number {
+  return Buffer.byteLength(JSON.stringify(text));
 }

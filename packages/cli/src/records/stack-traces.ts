@@ -2,8 +2,8 @@
  * Recognizes the stack traces of Java, Python, Node.js, .NET, Go and PHP, the entries of a slow log, and with `joinsText`
  * the untimed lines after a timestamped one. A line with a level starts a record, because a record has only one level.
  *
- * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
- * cuts the file as if it had never stopped.
+ * Whether a line continues a record never depends on earlier records. So a shipper that resumes at the start of any
+ * record cuts the file as if it had never stopped.
  */
 import { isRequest, levelRank, WARN_RANK } from './line-levels.ts';
 
@@ -32,10 +32,16 @@ export interface TraceState {
   readonly phase: Phase;
   /** Whether the record's latest line is empty. */
   readonly endsInGap?: boolean;
+  /** Whether the record has reported an error since its latest stack frame, so that more of a message may follow. */
+  readonly isInMessage?: boolean;
 }
 
 /** How many characters at the start of a line are examined. This bounds the work of the regular expressions. */
 const EXAMINED_LENGTH = 300;
+/** The most lines of an exception's message that wait for their confirmation. */
+const MESSAGE_LINES_MAX = 1000;
+/** The same after a Python traceback without a header. */
+const BARE_MESSAGE_LINES_MAX = 20;
 
 /** Matches a line up to the first digit of its seconds. Some loggers do not pad their times: `0:59:7`. */
 const STAMPED = /^.{0,60}?\d:(?:\d\d:\d|(?<![:/.\da-z]\d\d:|[:/.a-z]\d:)\d:\d)/;
@@ -59,16 +65,22 @@ const FRAMES_TITLE = /^(?:(?:\[[^\]]+\] )?PHP )?Stack trace:\s*$|^\[stacktrace\]
 const FRAMES_END =
   /^["}\]][\s"{}[\]),]*$|^--- End of |^\.\.\. \d+ (?:more|common)|^Node\.js v\d|^Emitted 'error' event/;
 const JAVA_EXCEPTION =
-  /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:[a-z]\w*\.){2,}[A-Z][\w$]*(?::|$)/;
+  /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:(?:[a-z]\w*\.){2,}|[\w.]+\$)[A-Z][\w$]*(?::|$)/;
 /** Matches the first line of a java.util.logging entry, which has the time. The level and message are on the next. */
 const JAVA_HEADING =
   /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\W(?:[AP]M|[ap]m|[ap]\.m\.) (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
 const JAVA_LEVEL = /^[A-Z]+: /;
-const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\]| \(\w+\))?(?::|$)/;
+const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.$]*(?:Error|Exception)(?: \[\w+\]| \(\w+\))?(?::|$)/;
 /** Matches an exception behind other words, as `console.error('Failed:', error)` prints it. */
 const LABELLED_EXCEPTION = / (?:[A-Z]\w*)?(?:Error|Exception)(?: \[\w+\])?: /;
 /** Matches an exception as Koa prints it, after an empty line. */
 const KOA_EXCEPTION = /^ {2}(?:[A-Z]\w*)?(?:Error|Exception)(?: \[\w+\])?(?::|$)/;
+/** Matches a line that names an exception, whose message may have further lines. */
+const NAMES_EXCEPTION = /(?:Error|Exception)(?: \[\w+\])?(?::|$)|^\s*(?:Caused by|Suppressed|\[cause\]):/;
+/** Matches what follows the message of an exception, apart from a frame. */
+const AFTER_MESSAGE = /^\s+\.\.\. \d+ (?:more|common)|^Caused by:/;
+/** Matches a start that is typical of a header, given that a time follows. */
+const HEADER_START = /^[[<(]?(?:\d|[A-Z][a-z]{2},? +\S*\d|[A-Z]\d{4} )/;
 const TRACEBACK = /^Traceback \(most recent call last\):/;
 /** The end of a line after which Python's frames follow, also in the message of another language's exception. */
 const ANNOUNCED_TRACEBACK = '(most recent call last):';
@@ -114,7 +126,9 @@ const PLAIN_START =
  */
 export function plainKindOf(text: string): PlainKind | undefined {
   if (!PLAIN_START.test(text)) return undefined;
-  return text[0] === '{' ? 'json' : STAMPED.test(text) ? 'timed' : 'untimed';
+  if (text[0] === '{') return 'json';
+  if (/Error|Exception/.test(text)) return undefined;
+  return STAMPED.test(text) ? 'timed' : 'untimed';
 }
 
 /** The state of a record that starts with this line. */
@@ -128,10 +142,10 @@ export function startRecord(line: string): TraceState {
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
   if (line.endsWith(ANNOUNCED_TRACEBACK) || INDENTED_TRACEBACK.test(first))
     return { first, phase: 'traceback' };
-  return {
-    first,
-    phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first, first) ?? 'text',
-  };
+  const phase = openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first, first) ?? 'text';
+  const isInMessage =
+    phase === 'exception' || NAMES_EXCEPTION.test(first) || PLAIN_ALARM.test(first) || isAlarming(first);
+  return { first, phase, isInMessage };
 }
 
 /** Returns a record's state after adding this line, or undefined if the line starts the next record. */
@@ -141,7 +155,68 @@ export function continueRecord(state: TraceState, line: string, joinsText: boole
   if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
     return undefined;
   const isAnnounced = line.endsWith(ANNOUNCED_TRACEBACK) && !isSlowEntry(phase) && !/^ *\+ /.test(start);
-  return { first: state.first, phase: isAnnounced ? 'traceback' : phase, endsInGap: start === '' };
+  const startsMessage =
+    phase !== state.phase &&
+    (phase === 'exception' || state.phase === 'heading' || (phase === 'raised' && start.includes(':')));
+  const isInMessage =
+    startsMessage || NAMES_EXCEPTION.test(start) || (state.isInMessage && state.phase !== 'traceback');
+  return {
+    first: state.first,
+    phase: isAnnounced ? 'traceback' : phase,
+    endsInGap: start === '',
+    isInMessage: isInMessage === true && !CERTAIN_FRAME.test(start),
+  };
+}
+
+/**
+ * Judges a line after the start of an exception's message, where no rule of `continueRecord` applies.
+ *
+ *   doubtful    The line may be a part of the message, or a record of its own.
+ *   confirms    The doubtful lines before this one are parts of the message.
+ *   refutes     They are not.
+ *
+ * In most languages, frames follow the message and confirm it. In Python it comes last, and so it lasts until the next
+ * entry. `whole` is undefined at the end of the input, and `doubtful` is the number of lines that already wait.
+ */
+export function judgeMessageLine(
+  { first, phase, isInMessage }: TraceState,
+  whole: string | undefined,
+  doubtful: number,
+): 'doubtful' | 'confirms' | 'refutes' {
+  if (!isInMessage || phase === 'traceback') return 'refutes';
+  const isLast = phase === 'raised';
+  const ending = isLast ? 'confirms' : 'refutes';
+  if (whole === undefined) return ending;
+  const line = startOf(whole);
+  if (FRAME.test(line) || AFTER_MESSAGE.test(line)) return 'confirms';
+  if (CHAIN.test(line) || isEntry(first, line, whole)) return ending;
+  // A log without headers has a program's plain output between its tracebacks.
+  const isBare = isLast && !STAMPED.test(first) && (TRACEBACK.test(first) || levelRank(first) === 0);
+  if (!INDENTED.test(line) && (LABELLED_EXCEPTION.test(line) || openedBy(line)))
+    return isBare ? 'refutes' : ending;
+  if (isLast && (JSON_OBJECT.test(line) || (STAMPED.test(line) && !STAMPED.test(first)))) return ending;
+  return doubtful < (isBare ? BARE_MESSAGE_LINES_MAX : MESSAGE_LINES_MAX) ? 'doubtful' : 'refutes';
+}
+
+/** Whether a line has the header or the level of a log entry. A time in the middle of a sentence is no header. */
+function isEntry(first: string, line: string, whole: string): boolean {
+  if (ENTRY.test(line) || KOA_ENTRY.test(line)) return true;
+  if (NESTED.test(line)) return false;
+  const stamp = STAMPED.exec(line)?.[0];
+  if (stamp !== undefined && (HEADER_START.test(line) || stamp.length === STAMPED.exec(first)?.[0].length))
+    return true;
+  if (OTHER_ENTRY.test(line) || isRequest(whole)) return true;
+  const rank = levelRank(whole);
+  // A sentence of the message may start with the name of a level.
+  return rank > 0 && !(/^(?:Error|Warning) [a-z]/.test(line) && rank <= levelRank(first));
+}
+
+/** Whether an incomplete line, of which this is the start, may yet continue a record. */
+export function mayContinue(state: TraceState, start: string, joinsText: boolean): boolean {
+  if (continueRecord(state, start, joinsText) !== undefined) return true;
+  const isOpen =
+    state.isInMessage || (state.phase === 'text' ? isAlarming(state.first) : state.phase !== 'closed');
+  return isOpen && (INDENTED.test(start) || !isEntry(state.first, startOf(start), start));
 }
 
 /** Whether a line could be an event with a level, rather than a part that the record's syntax calls for. */
@@ -170,7 +245,10 @@ function isSlowEntry(phase: Phase): boolean {
 }
 
 function startOf(line: string): string {
-  return line.slice(0, EXAMINED_LENGTH).replace(/\p{Cc}\[[\d;]*m/gu, '');
+  return line
+    .slice(0, EXAMINED_LENGTH)
+    .replace(/\p{Cc}\[[\d;]*m/gu, '')
+    .replace(/[\u00a0\u2007\u202f]/g, ' ');
 }
 
 /** `line` is the start of `whole`, without colours. */

@@ -8,14 +8,22 @@ import { LineJoiner, type Multiline } from '../../records/line-joiner.ts';
 import { SHORTEST_HOLE } from './reserved-space.ts';
 
 const { valueBytesMax } = LIMITS;
+const LF = 0x0a;
+/** By how many records a cut may exceed `recordsMax`. Overlapping records, which cannot be divided, are fewer. */
+const EXCESS_MAX = 80;
 
 export interface CutOptions {
   readonly encoding: TextEncoding;
   /**
-   * What counts as complete at the end of the window: nothing, the last record, also a partial line of `text`, or any
-   * partial `line`, even in a JSON array, whose further elements could then not be read.
+   * What counts as complete at the end of the window:
+   *
+   *   nothing
+   *   whole     the last record, unless a partial line may continue it; and a JSON object without a line ending
+   *   record    the last record
+   *   text      also a partial line, except in a JSON array, whose further elements could then not be read
+   *   line      any partial line
    */
-  readonly flush: 'nothing' | 'record' | 'text' | 'line';
+  readonly flush: 'nothing' | 'whole' | 'record' | 'text' | 'line';
   readonly recordsMax: number;
   readonly multiline?: Multiline | undefined;
   /** The file's layout. It may be omitted if the window is at the start of the file. */
@@ -66,6 +74,7 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   const lineEnds: number[] = [];
   let lines = 0;
   const onRecord = (record: Uint8Array, lineCount: number): void => {
+    if (cut.values.length >= recordsMax + EXCESS_MAX) return;
     lines += lineCount;
     if (record.length <= valueBytesMax) {
       if (!isBlank(record)) cut.values.push(record);
@@ -81,7 +90,8 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
     const content = zeros * unit < SHORTEST_HOLE.length ? line : line.subarray(zeros);
     joiner.add(markLength(content) > 0 ? content.subarray(markLength(content)) : content);
   };
-  const isEnd = flush === 'line' || (flush === 'text' && layout.kind !== 'array');
+  const takesLast = flush === 'text' || (flush === 'whole' && endsWithObject(text));
+  const isEnd = flush === 'line' || (takesLast && layout.kind !== 'array');
   const splitter = new Splitter(text, layout, isEnd);
   while (cut.values.length < recordsMax) {
     const line = splitter.next();
@@ -95,7 +105,9 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
       addLine(text.subarray(0, split), split);
       cut.hasSplit = true;
     }
-    if (flush !== 'nothing' || isStuck) joiner.flush();
+    const rest = text.subarray(splitter.offset);
+    if (flush === 'whole' && !isStuck && rest.length > 0) joiner.flushBefore(rest);
+    else if (flush !== 'nothing' || isStuck) joiner.flush();
     break;
   }
   cut.hasMatched = joiner.hasMatched;
@@ -103,6 +115,31 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   if (isEnd && covered === decoded.length) cut.bytes = window.length;
   else if (lines > 0) cut.bytes += unit === 1 ? covered : unit * decoded.toString('utf8', 0, covered).length;
   return cut;
+}
+
+/**
+ * Returns the start of the line that continues at `offset` in a window, or `offset` if no line does. Returns 0 if
+ * the line starts with the window or earlier.
+ */
+export function lineStart(window: Buffer, offset: number, encoding: TextEncoding): number {
+  const decode = (raw: Buffer) =>
+    encoding === 'utf-8' ? raw.toString('latin1') : utf8Of(raw, encoding).toString();
+  const partial =
+    decode(window.subarray(0, offset))
+      .split(/[\r\n\0]/)
+      .at(-1) ?? '';
+  // Several JSON objects may share a line.
+  const hasEnded = partial.endsWith('}') || /^[\r\n]/.test(decode(window.subarray(offset, offset + 2)));
+  return hasEnded ? offset : offset - partial.length * unitBytes(encoding);
+}
+
+function endsWithObject(text: Buffer): boolean {
+  const last = text.subarray(text.lastIndexOf(LF) + 1).toString();
+  try {
+    return last.endsWith('}') && JSON.parse(last) !== null;
+  } catch {
+    return false;
+  }
 }
 
 /**

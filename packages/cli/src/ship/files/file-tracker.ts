@@ -86,7 +86,7 @@ export class FileTracker implements Disposable {
 
   /** Whether any lines were reported as possibly lost, or any file as cut off or, in the last scan, as unreadable. */
   get isIncomplete(): boolean {
-    const isCutOff = this.generations.some(({ leftOver }) => leftOver === 'element');
+    const isCutOff = this.generations.some(({ leftOver }) => leftOver === 'record');
     return isCutOff || this.possibleLosses + this.#context.unreadable.paths.size > 0;
   }
 

@@ -37,8 +37,8 @@ export class Generation {
   offset: number;
   /** The number of scans that have found no replacement for the main file since it vanished. */
   searches = 0;
-  /** What `--once` leaves for the next run at the end of an open JSON array: only punctuation, or a partial element. */
-  leftOver: 'punctuation' | 'element' | undefined;
+  /** What `--once` leaves for the next run: only white space and the punctuation of an array, or a partial record. */
+  leftOver: 'padding' | 'record' | undefined;
 
   constructor(position: Position, context: FileContext) {
     const {

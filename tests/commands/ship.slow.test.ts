@@ -273,7 +273,7 @@ test("ship: times without a zone are the shipper's, and a partition with another
 
 const [NEW_YORK, TOKYO] = ['America/New_York', 'Asia/Tokyo'];
 
-test.each([
+const ZONE_CASES = [
   { stored: ['UTC'], TZ: NEW_YORK, status: 1 },
   { stored: ['UTC'], TZ: TOKYO, status: 1 },
   { stored: [TOKYO], TZ: NEW_YORK, status: 1 },
@@ -281,26 +281,41 @@ test.each([
   { stored: [NEW_YORK], TZ: NEW_YORK, status: 0, after: NEW_YORK },
   // The first line looks like one of nine hours ago.
   { stored: ['UTC', TOKYO], TZ: TOKYO, status: 0, after: TOKYO },
+  // Nothing shows the zone of a line that was stored late.
+  { stored: [NEW_YORK], TZ: TOKYO, status: 1 },
   { line: 'UTC', TZ: NEW_YORK, status: 1 },
   { before: NEW_YORK, TZ: 'UTC', status: 1 },
+  { before: TOKYO, TZ: 'UTC', status: 1 },
   { before: NEW_YORK, line: NEW_YORK, TZ: 'UTC', status: 0 },
-])('ship: a zone that the write times contradict is refused (%j)', async (one) => {
-  const { stored = [], before, TZ, line = TZ, status, after = before } = one;
-  const name = `app-${randomUUID()}`;
-  const nowIn = (timeZone: string) => `${new Date().toLocaleString('sv-SE', { timeZone })} ERROR failed`;
-  const partition = client.partition(name);
-  const admin = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
-  if (before) await runMendlog(['partitions', 'create', name, '--time-zone', before], { env: admin });
-  for (const zone of stored) await partition.append(nowIn(zone));
-  log(name, [nowIn(line)]);
-  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token, TZ };
-  expect(await runMendlog(['ship', ...filesOf(name), '--once'], { cwd: folder.path, env })).toMatchObject({
-    status,
-    stderr: expect.stringContaining(status === 0 ? '1 record shipped' : 'reads times without a zone'),
-  });
-  const { timeZone, records = 0 } = (await partition.details()) ?? {};
-  expect([timeZone, records]).toEqual([after, stored.length + 1 - status]);
-});
+  { line: TOKYO, TZ: 'JST-9', status: 0, after: '+09:00' },
+  { line: NEW_YORK, TZ: 'EST5EDT,M3.2.0,M11.1.0', status: 1 },
+];
+
+test.each(ZONE_CASES.flatMap((one) => ['ship', 'append'].map((command) => ({ command, ...one }))))(
+  '$command: a local time is read right, or is refused (%j)',
+  async (one) => {
+    const { command, stored = [], before, TZ, line = TZ, status, after = before } = one;
+    const name = `app-${randomUUID()}`;
+    const nowIn = (timeZone: string) => `${new Date().toLocaleString('sv-SE', { timeZone })} ERROR failed`;
+    const partition = client.partition(name);
+    const admin = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+    if (before) await runMendlog(['partitions', 'create', name, '--time-zone', before], { env: admin });
+    for (const zone of stored) await partition.append(nowIn(zone));
+    const input = `${nowIn(line)} last`;
+    log(name, [input]);
+    const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token, TZ };
+    const args = command === 'ship' ? [...filesOf(name), '--once'] : [name];
+    expect(await runMendlog([command, ...args], { cwd: folder.path, env, input })).toMatchObject({
+      status,
+      stderr: expect.stringMatching(
+        status === 0 ? /1 record (shipped|appended)/ : /reads times without a zone as \S+, but/,
+      ),
+    });
+    const { timeZone, records = 0 } = (await partition.details()) ?? {};
+    expect([timeZone, records]).toEqual([after, stored.length + 1 - status]);
+    if (status === 0) expect((await client.query(name, '_time:15m last')).rows).toHaveLength(1);
+  },
+);
 
 test('ship: a state whose partition the cluster lacks is refused, with two ways on', async () => {
   const once = (state: string) => ship('app.gone', 'gone.log', '--state', state, '--once', '--json').ended;

@@ -1,12 +1,22 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type HeadCondition } from '@mendlog/client';
-import { appendBatch, outcomesOf } from '@mendlog/client/internal';
-import { MendlogError } from '@mendlog/core';
+import {
+  type AppendRetries,
+  appendBatch,
+  DEFAULT_RETRIES,
+  outcomesOf,
+  poolOf,
+} from '@mendlog/client/internal';
+import { backoffMs, MendlogError, toMendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
+import { unlessAborted } from '../common/signals.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { appendInput, type InputOptions } from './append-input.ts';
 import type { BatchTarget } from './line-appender.ts';
+import { localZone } from './local-zone.ts';
+import { PartitionZones } from './partition-zones.ts';
 import { printWritten } from './put-delete.ts';
 import { storedValue } from './value-format.ts';
 
@@ -35,11 +45,18 @@ export async function runAppend(
   const given = values.map((value) => storedValue(Buffer.from(value), options.format, options.field));
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
+  const zones = new PartitionZones(poolOf(cluster.client), localZone());
   if (given.length === 0) {
-    const append: BatchTarget['append'] = (batch, retries) =>
-      appendBatch(cluster.client, { partition: name, values: batch, level: consistency, retries });
+    const append: BatchTarget['append'] = async (batch, retries) => {
+      await retried(() => zones.settle(name, batch), retries);
+      await appendBatch(cluster.client, { partition: name, values: batch, level: consistency, retries });
+    };
     return await appendInput({ name, append }, options, signal);
   }
+  await unlessAborted(
+    signal,
+    retried(() => zones.settle(name, given), DEFAULT_RETRIES),
+  );
   const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));
   if (path !== undefined && !options.json)
     process.stderr.write(
@@ -61,4 +78,21 @@ export async function runAppend(
     cause: error,
     details: { isPartlyWritten },
   });
+}
+
+/** Repeats a step that stores no record, within the budget of the append that follows it. */
+async function retried(step: () => Promise<void>, { backoff, budgetAfter }: AppendRetries): Promise<void> {
+  for (let failures = 1; ; failures++)
+    try {
+      return await step();
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      const { isExpired, sendsMax } = budgetAfter(error);
+      if (!error.retryable && !isOutcomeUnknown(error)) throw error;
+      if (isExpired || failures >= sendsMax)
+        throw isOutcomeUnknown(error)
+          ? new MendlogError('UNAVAILABLE', error.message, { cause: error })
+          : error;
+      await delay(backoffMs(backoff, failures, Math.random()));
+    }
 }

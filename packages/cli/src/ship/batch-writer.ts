@@ -9,9 +9,10 @@ import { type AppendBudget, isOutcomeUnknown, type WriteLevel } from '@mendlog/c
 import { unlessAborted } from '../common/signals.ts';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.ts';
 import { type AddedFields, partsWithFields } from '../records/field-envelope.ts';
+import { localZone } from '../records/local-zone.ts';
+import { PartitionZones } from '../records/partition-zones.ts';
 import { warn } from '../terminal/standard-error.ts';
 import { warnRarely } from './messages.ts';
-import { localZone, PartitionZones } from './partition-zones.ts';
 
 export interface WriterOptions extends ClusterOptions {
   readonly partition: string;
@@ -142,11 +143,6 @@ export class BatchWriter implements AsyncDisposable {
       partitions.map((name) => this.#cluster?.client.partition(name).details({ signal: this.#ended.signal })),
     );
     return answers.length > 0 && answers.every((one) => one.status === 'fulfilled' && !one.value);
-  }
-
-  /** The partitions that still wait for this machine's time zone. An empty write to one tries again. */
-  get unsettled(): string[] {
-    return [...(this.#zones?.unsettled.keys() ?? [])];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -88,7 +88,8 @@ export async function shipFiles(
           'use another --state to ship the files again, or create that partition to ship only new lines',
       );
     if (isLast || isStored.includes(false)) break;
-    batch = next.length > 0 ? next : [{ ...nothing, partition: writer.unsettled[0] ?? options.partition }];
+    // A copy, because `nothing` itself marks the first batch.
+    batch = next.length > 0 ? next : [{ ...nothing }];
     if (next.length === 0) await delay(SCAN_MS);
     await scanIfDue();
   }
@@ -99,7 +100,7 @@ export async function shipFiles(
     warn(
       `stopped before ${counted(writer.inDoubt, 'record')} could be acknowledged; the next start may repeat them`,
     );
-  const isIncomplete = signal.aborted || tracker.isIncomplete || writer.unsettled.length > 0;
+  const isIncomplete = signal.aborted || tracker.isIncomplete;
   return { isClean: writer.inDoubt === 0 && !(options.once && isIncomplete), possibleLosses };
 }
 

@@ -79,10 +79,13 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
         const { frames } = await records.scan(partition, NEWEST, 'QUORUM');
         const zones = compareZones(loadMatcher(), packItems(partition, frames), found, timeZone);
         // A late line from east of UTC can look current in UTC, but then the prompt ones are ahead.
-        if (zones?.other.isAhead || (zones?.own.isClose && !zones.own.isAhead))
+        if (
+          zones &&
+          (zones.other.isAhead || !zones.other.isClose || (zones.own.isClose && !zones.own.isAhead))
+        )
           throw new MendlogError(
             'CONFLICT',
-            `the stored times without a zone do not fit ${timeZone}; to move them anyway, use partitions.update`,
+            `the stored times without a zone are not known to be in ${timeZone}; to move them anyway, use partitions.update`,
           );
         return await change({ change: 'update', partition, patch: { timeZone } });
       }),

@@ -136,7 +136,7 @@ export const partitions = {
 
   adoptTimeZone: mutation({
     at: 'POST /api/partitions/:partitionId/adopt-time-zone',
-    summary: "Give a partition a sender's time zone, unless it has one or its records contradict it",
+    summary: "Give a partition a sender's time zone, unless it has one or its records may be in another",
     ...CHANGE,
     needs: 'append',
     input: z.strictObject({ partitionId: PartitionId, timeZone: TimeZoneName }),

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { BatchReader } from '../src/ship/files/batch-reader.ts';
+import { type BatchPart, BatchReader } from '../src/ship/files/batch-reader.ts';
 import { FileTracker } from '../src/ship/files/file-tracker.ts';
 import type { ReadOptions } from '../src/ship/files/record-reader.ts';
 import type { ShipState } from '../src/ship/files/state-directory.ts';
@@ -330,6 +330,20 @@ test('ship: multiline records stay whole across batches and a restart', async ()
   start('*.log', stop());
   log(['  at rest']);
   expect(await drain({ multiline: /^\S/ })).toEqual(['last\n  at rest']);
+});
+
+test('ship: an error waits only seconds for its frames while plain text keeps coming', async () => {
+  const failed = '2026-12-28 14:01:02 ERROR failed: Error: no';
+  log([failed]);
+  start('*.log');
+  const reader = new BatchReader({ partition: 'app' });
+  let parts: BatchPart[] = [];
+  for (; parts.length === 0 && nowMs < 60_000; nowMs += 500) {
+    log(['still working']);
+    await tracker.scan();
+    parts = await reader.read(tracker.generations);
+  }
+  expect([Buffer.from(parts[0]?.values[0] ?? []).toString(), nowMs]).toEqual([failed, 5500]);
 });
 
 test('ship: a trace stays whole through a restart in its middle', async () => {

@@ -35,7 +35,7 @@ const LINES_MAX = 10_000;
 const OVERLAPS_MAX = 64;
 /** How long a record waits for its next line, and for all its lines together. */
 const IDLE_MS_MAX = 1000;
-const WAIT_MS_MAX = 5000;
+export const WAIT_MS_MAX = 5000;
 
 interface PendingRecord {
   readonly lines: ContainerLine[];
@@ -80,6 +80,11 @@ export class LineJoiner {
 
   get hasMatched(): boolean {
     return this.#hasMatched;
+  }
+
+  /** Whether a record waits only to learn if the lines after it are its message. */
+  get isInDoubt(): boolean {
+    return this.#held.length > 0;
   }
 
   add(line: Uint8Array): void {

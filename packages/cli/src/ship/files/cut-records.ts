@@ -18,12 +18,13 @@ export interface CutOptions {
    * What counts as complete at the end of the window:
    *
    *   nothing
+   *   doubt     an error that is followed by text, but by no frames so far
    *   whole     the last record, unless a partial line may continue it; and a JSON object without a line ending
    *   record    the last record
    *   text      also a partial line, except in a JSON array, whose further elements could then not be read
    *   line      any partial line
    */
-  readonly flush: 'nothing' | 'whole' | 'record' | 'text' | 'line';
+  readonly flush: 'nothing' | 'doubt' | 'whole' | 'record' | 'text' | 'line';
   readonly recordsMax: number;
   readonly multiline?: Multiline | undefined;
   /** The file's layout. It may be omitted if the window is at the start of the file. */
@@ -66,7 +67,8 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   const decoded = utf8Of(window.subarray(skipped), encoding);
   const text = decoded.subarray(markLength(decoded));
   const isFull = window.length >= windowBytes(encoding);
-  const isWhole = flush === 'line' || (flush !== 'nothing' && !mayStartArray(text));
+  const isGrowing = flush === 'nothing' || flush === 'doubt';
+  const isWhole = flush === 'line' || (!isGrowing && !mayStartArray(text));
   const layout = options.layout ?? layoutOf(text, isWhole || (isFull && skipped === 0));
   const cut: Cut = { values: [], bytes: skipped, hasMatched, hasSplit: false, layout };
   if (layout === undefined) return cut;
@@ -107,7 +109,7 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
     }
     const rest = text.subarray(splitter.offset);
     if (flush === 'whole' && !isStuck && rest.length > 0) joiner.flushBefore(rest);
-    else if (flush !== 'nothing' || isStuck) joiner.flush();
+    else if (!isGrowing || isStuck || (flush === 'doubt' && joiner.isInDoubt && lines === 0)) joiner.flush();
     break;
   }
   cut.hasMatched = joiner.hasMatched;

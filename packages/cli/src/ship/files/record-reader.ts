@@ -1,7 +1,7 @@
 /** Reads the records of one generation, and decides when its last line or record is complete. */
 
 import type { Layout } from '@mendlog/node/split-input';
-import type { Multiline } from '../../records/line-joiner.ts';
+import { type Multiline, WAIT_MS_MAX } from '../../records/line-joiner.ts';
 import { warnRarely } from '../messages.ts';
 import { type CutOptions, cutRecords, lineStart } from './cut-records.ts';
 import { type Generation, WRITER_IDLE_MS } from './generation.ts';
@@ -26,6 +26,8 @@ export class RecordReader {
   #layout: Layout | undefined;
   /** The file size and flush mode of the last read, if it found no complete record. That read is not repeated. */
   #incomplete = '';
+  /** Since when reads have found no complete record. */
+  #waitingSinceMs = Number.POSITIVE_INFINITY;
 
   constructor(generation: Generation, options: ReadOptions) {
     this.#generation = generation;
@@ -68,6 +70,8 @@ export class RecordReader {
     if (values.length > 0) this.#layout = layout;
     this.#hasMatched = hasMatched;
     this.#incomplete = bytes === 0 ? attempt : '';
+    this.#waitingSinceMs =
+      bytes === 0 ? Math.min(this.#waitingSinceMs, performance.now()) : Number.POSITIVE_INFINITY;
     generation.leftOver = undefined;
     if (bytes === 0 && isLastAttempt && flushAtEnd !== 'line') {
       const isArray = layout?.kind !== 'lines' && layout?.kind !== 'objects';
@@ -122,7 +126,9 @@ export class RecordReader {
     const isRetired = isRotated || status !== 'listed';
     if (this.#options.once && !isRetired) return idleMs < FINISHED_MS ? 'whole' : 'text';
     // The last record of a rotated file must not wait while the lines of the next file overtake it.
-    if (idleMs < RECORD_IDLE_MS) return this.#options.once || hasSuccessor ? 'record' : 'nothing';
+    if (idleMs < RECORD_IDLE_MS && (this.#options.once || hasSuccessor)) return 'record';
+    if (idleMs < RECORD_IDLE_MS)
+      return performance.now() - this.#waitingSinceMs < WAIT_MS_MAX ? 'nothing' : 'doubt';
     if (this.#options.once) return 'line';
     return isRetired && idleMs >= WRITER_IDLE_MS ? 'line' : 'record';
   }

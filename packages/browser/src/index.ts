@@ -26,6 +26,7 @@ import {
 } from '@mendlog/core/extensions';
 import { type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
 import type { AppRouter, TailEvent } from '@mendlog/node';
+import { AppendOrder } from './append-order.ts';
 import { KeyOrder } from './key-order.ts';
 import { type BrowserRecord, recordOf } from './record.ts';
 import { type BrowserSearch, searchOver } from './search.ts';
@@ -70,7 +71,7 @@ export interface PutOptions extends KeyConditions, WriteOptions {}
 export interface AppendOptions extends HeadCondition, WriteOptions {
   /**
    * A key that makes the append safe to repeat, such as a request ID. For 24 hours by default, calls with the same key,
-   * partition and token store one record and return its version.
+   * partition and token name store one record and return its version.
    */
   readonly idempotencyKey?: string | undefined;
 }
@@ -153,6 +154,7 @@ interface ClientParts {
   readonly caller: SocketCaller;
   readonly modifier: KeyModifier;
   readonly order: KeyOrder;
+  readonly appends: AppendOrder;
 }
 
 /** A handle to one partition, returned by `client.partition()`. Values are stored as JSON. */
@@ -161,13 +163,15 @@ export class BrowserPartition {
   readonly #caller: SocketCaller;
   readonly #modifier: KeyModifier;
   readonly #order: KeyOrder;
+  readonly #appends: AppendOrder;
 
   /** @internal */
-  constructor(name: string, { caller, modifier, order }: ClientParts) {
+  constructor(name: string, { caller, modifier, order, appends }: ClientParts) {
     this.name = name;
     this.#caller = caller;
     this.#modifier = modifier;
     this.#order = order;
+    this.#appends = appends;
   }
 
   /** Appends a record. A false condition gives CONFLICT. */
@@ -176,7 +180,10 @@ export class BrowserPartition {
       checkNames('append', options, OPTION_NAMES.append);
       const { idempotencyKey, signal } = options;
       const ifHead = expectedHeadOf(this.name, options);
-      return this.#write('append', { message: textOf(value), idempotencyKey, ifHead }, signal);
+      const input = { message: textOf(value), idempotencyKey, ifHead };
+      return this.#appends.run(this.name, idempotencyKey !== undefined, () =>
+        this.#write('append', input, signal),
+      );
     });
   }
 
@@ -434,7 +441,7 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
     random: Math.random,
     randomBytes: (length) => crypto.getRandomValues(new Uint8Array(length)),
   });
-  const parts = { caller, modifier, order: new KeyOrder() };
+  const parts = { caller, modifier, order: new KeyOrder(), appends: new AppendOrder() };
   return {
     ...searchOver(caller),
     partition(name, options = {}) {

@@ -262,7 +262,7 @@ export function createClientOn(
   const reads = batchingIdReads(pool);
   const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);
-  const keyed = new KeyedAppends(pool, seen, retries);
+  const keyed = new KeyedAppends(pool, { seen, batcher, retries });
   const conditional = new ConditionalWrites(pool, batcher, retries);
   const modifier = new KeyModifier(network.runtime);
   const shared = {

@@ -5,6 +5,8 @@ import {
   checkPartitionName,
   type Draft,
   decodeFrame,
+  draftBytes,
+  draftHasPutKey,
   draftOf,
   errorOfCall,
   formatVersion,
@@ -50,7 +52,7 @@ import {
   type WriteOptions,
 } from './call-options.ts';
 import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.ts';
-import type { ConditionalWrites } from './conditions/conditional-writes.ts';
+import { type ConditionalWrites, checkedSize } from './conditions/conditional-writes.ts';
 import { modifyOnce } from './conditions/modify-once.ts';
 import type { NodePool } from './connections/node-pool.ts';
 import type { DeliveryParts } from './consumers/batch-delivery.ts';
@@ -145,8 +147,8 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it. Appends without an
-   * `idempotencyKey` get their versions in the order of the calls. Retries without
+   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it. Appends
+   * get their versions in the order of the calls. Retries without
    * creating duplicates after an unknown outcome, an overloaded node, or a concurrent trim or fence (the version cutoff
    * that replicas set before they purge deleted keys).
    *
@@ -183,7 +185,7 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Appends several records, and resolves once all are stored. They keep their order unless they have idempotency keys.
+   * Appends several records, and resolves once all are stored. They keep their order.
    * It is not atomic: if any fails, it waits for the others, and rejects with an `AppendAllError` whose `results` say
    * which are stored. If its `idempotencyKey` was used with other values, it stores nothing. With `ifHead` it is atomic,
    * and rejects like `writeAll()`.
@@ -202,21 +204,25 @@ export class Partition<T, Input = never> {
         ),
       );
     const all = [...values];
+    // This is known at once, so that the values keep their place among the partition's writes.
+    let isTooLarge = false;
     const appendWhole = () =>
       this.#promised('appendAll', options, () => {
         if (key !== undefined) checkIdempotencyKey(key);
         if (all.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
-        return this.#writeAll('appendAll', appendsOf(all, ifHead), options);
+        try {
+          return this.#writeAll('appendAll', appendsOf(all, ifHead), options);
+        } catch (thrown) {
+          isTooLarge = toMendlogError(thrown).code === 'TOO_LARGE';
+          throw thrown;
+        }
       });
     if (ifHead !== undefined) return await appendWhole();
     // A key means the same with and without `ifHead`. Values that are too many for one write cannot have had one.
     if (this.#defaultHow.isSerial && all.length > 0) {
       const whole = appendWhole();
-      const isTooLarge = await whole.then(
-        () => false,
-        (error) => error?.code === 'TOO_LARGE',
-      );
-      if (!isTooLarge)
+      if (isTooLarge) whole.catch(() => {});
+      else
         return allStored(
           await settled(
             all.map(async (_, i) => (await whole)[i] as WriteResult),
@@ -603,28 +609,36 @@ export class Partition<T, Input = never> {
   }
 
   #send(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions): Promise<WriteResult[]> {
-    const { codec, conditional, pool } = this.#options;
+    const { codec, conditional, keyed, pool } = this.#options;
     const { level, signal } = this.#how(options);
     const { drafts, conditions, ifHead } = atomicDrafts(this.name, writes, {
       encode: (value) => Buffer.from(encoded(codec, value)),
       appendDraft: (value) => newAppendDraft(pool.runtime, this.name, value),
     });
     const { idempotencyKey } = options;
-    return conditional.write({
-      partition: this.name,
-      drafts,
-      conditions,
-      ifHead,
-      idempotencyKey,
-      level,
-      signal,
-    });
+    const request = { partition: this.name, drafts, conditions, ifHead, idempotencyKey, level, signal };
+    const bytes = checkedSize(request);
+    const release = () => conditional.write(request);
+    return keyed.holdsUp(this.name) ? keyed.hold({ partition: this.name, bytes, release }) : release();
   }
 
   #write(draft: Draft, options: WriteOptions): Promise<WriteResult> {
-    const { batcher, pending } = this.#options;
+    const { batcher, keyed, pending } = this.#options;
     pending.expectOpen();
+    if (keyed.holdsUp(this.name)) return pending.track(this.#hold(draft, this.#how(options)));
     return batcher.write(this.name, draft, this.#how(options));
+  }
+
+  /** Queues a write behind appends with idempotency keys. */
+  #hold(borrowed: Draft, how: WriteHow): Promise<WriteResult> {
+    const [{ batcher, keyed }, partition] = [this.#options, this.name];
+    const draft = { ...borrowed, value: Buffer.from(borrowed.value) };
+    return keyed.hold({
+      partition,
+      bytes: draftBytes(draft),
+      append: draftHasPutKey(draft) ? undefined : { ...how, partition, value: draft.value },
+      release: () => batcher.write(partition, draft, how),
+    });
   }
 
   #how({ consistency, order, signal }: WriteOptions): WriteHow {

@@ -7,6 +7,11 @@ import { MendlogError } from '@mendlog/core';
 /** Counts the releases. Heartbeats carry it in both directions, and ff76e69, which is 8, refuses one without it. */
 export const RELEASE = 9;
 
+/** Whether the sender of a heartbeat would miss an idempotency key that is stored under a token's principal. */
+export function findsKeysOnlyByTokenId({ release = 0 }: { readonly release?: number | undefined }): boolean {
+  return release < RELEASE;
+}
+
 /** Matches a caller's offer or a server's refusal whose latest protocol version, which comes first, is below 11. */
 const OLDER_PROTOCOLS = /^(this endpoint \w+ )?mendlog\.([1-9]|10)\b/;
 

@@ -13,13 +13,13 @@ import {
   parseRecordId,
   toMendlogError,
 } from '@mendlog/core';
-import type { AtomicDrafts } from '@mendlog/core/extensions';
+import { type AtomicDrafts, bytesInBatch, SERIAL_BATCH_BYTES_MAX } from '@mendlog/core/extensions';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, type RetryPolicy } from '@mendlog/core/quorum';
 import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
 import { type AppendRetries, retryPolicyOf } from '../writes/append-retries.ts';
 import { withRepeat } from '../writes/settled-writes.ts';
 import type { WriteBatcher } from '../writes/write-batcher.ts';
-import type { WriteHow, WriteResult } from '../writes/write-run.ts';
+import { isOrdered, type WriteHow, type WriteResult } from '../writes/write-run.ts';
 
 export interface ConditionalRequest extends AtomicDrafts, Pick<WriteHow, 'level' | 'signal'> {
   readonly partition: string;
@@ -44,7 +44,8 @@ export class ConditionalWrites {
 
   /** Queues the write before it returns, so that it keeps its place among the partition's writes. Resolves to the result of each draft. */
   async write(request: ConditionalRequest): Promise<WriteResult[]> {
-    checkSize(request);
+    if (isOrdered(request) && !request.drafts.some(draftHasPutKey))
+      return await this.#sendOnce(request, request.drafts, undefined);
     const abandonLater: (() => void)[] = [];
     try {
       return await this.#sendUntilKnown(request, abandonLater);
@@ -117,16 +118,16 @@ function staysFalse({ ifHead, conditions }: AtomicDrafts, { details }: MendlogEr
   return details.version !== undefined && Array.isArray(expected);
 }
 
-/** Throws TOO_LARGE for a write that no call can carry. The owner checks its exact size. */
-function checkSize(request: ConditionalRequest): void {
+/** Returns the bytes of a write's drafts. Throws TOO_LARGE if the owner cannot take it. */
+export function checkedSize({ drafts, conditions = [], ...write }: ConditionalRequest): number {
   const { batchRecordsMax, conditionsMax, valueBytesMax } = LIMITS;
-  const { drafts, conditions = [] } = request;
+  const bytes = { length: drafts.reduce((sum, draft) => sum + draftBytes(draft), 0) };
   if (
     drafts.length <= batchRecordsMax &&
     conditions.length <= conditionsMax &&
-    drafts.reduce((sum, draft) => sum + draftBytes(draft), 0) <= valueBytesMax
+    bytesInBatch({ ...write, bytes, ends: drafts }) <= SERIAL_BATCH_BYTES_MAX
   )
-    return;
+    return bytes.length;
   throw new MendlogError(
     'TOO_LARGE',
     `one write to a serial partition takes up to ${batchRecordsMax} records, ${conditionsMax} conditions and just under ${valueBytesMax} bytes`,

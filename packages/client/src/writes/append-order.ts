@@ -52,6 +52,11 @@ export class AppendOrder {
     return this.#due.size > 0;
   }
 
+  /** The partition's line, while it has runs without an outcome. */
+  lineOf(partition: string): Pick<Line, 'floor'> | undefined {
+    return this.#lines.get(partition);
+  }
+
   /** Puts a new run of appends at the end of its partition's line. */
   add(run: WriteRun): void {
     const { partition } = run;
@@ -161,14 +166,17 @@ export class AppendOrder {
     const overtaken: WriteRun[] = [];
     for (let place = line.first; place?.stored !== undefined; place = place.next) {
       const { run, stored } = place;
+      // The record that an earlier call has stored under the same idempotency key has its own place in the order.
+      const isEarlierCall =
+        stored.isRepeat && run.atomic && (run.send.unknown === undefined || stored.counter <= run.seenAtCall);
       // @mutation append-order-not-checked
-      if (stored.counter <= line.floor) {
+      if (stored.counter <= line.floor && !isEarlierCall) {
         place.stored = undefined;
         overtaken.push(run);
         continue;
       }
       if (overtaken.length > 0) break;
-      line.floor = stored.counter + run.records - 1;
+      line.floor = Math.max(line.floor, stored.counter + run.records - 1);
       run.acknowledge(stored);
       this.#remove(place);
     }
@@ -210,7 +218,7 @@ export class AppendOrder {
   }
 }
 
-function outOfOrder(): MendlogError {
+export function outOfOrder(): MendlogError {
   const message = 'outcome unknown: the record is stored, but before one that was appended earlier';
   return new MendlogError('WRITE_TIMEOUT', message, { details: { isOutOfOrder: true } });
 }

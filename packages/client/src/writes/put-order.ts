@@ -59,6 +59,10 @@ export class PutOrder {
     );
   }
 
+  hasUnsettled(partition: string): boolean {
+    return this.#unsettled.has(partition);
+  }
+
   /** Tracks a run of puts until it has its outcome. */
   track(run: WriteRun): void {
     run.onSettled = this.#settled;

@@ -26,7 +26,7 @@ import { AppendOrder } from './append-order.ts';
 import { AppendRecovery } from './append-recovery.ts';
 import type { AppendRetries } from './append-retries.ts';
 import { HeadLimits } from './head-limits.ts';
-import { PutOrder, type SentRequest } from './put-order.ts';
+import { PutOrder, type SentRequest, STRICT_MS } from './put-order.ts';
 import { RejectedWrites } from './rejected-writes.ts';
 import { RunQueue } from './run-queue.ts';
 import type { SeenCounters } from './seen-counters.ts';
@@ -34,7 +34,14 @@ import { mayBeLost, type Sent } from './silent-peers.ts';
 import { splitBatch } from './split-batch.ts';
 import { callOf, failAs } from './write-errors.ts';
 import { type Outcome, sendUnits, unitsOf, type WriteUnit } from './write-request.ts';
-import { type Atomic, type Stored, type WriteHow, type WriteResult, WriteRun } from './write-run.ts';
+import {
+  type Atomic,
+  isOrdered,
+  type Stored,
+  type WriteHow,
+  type WriteResult,
+  WriteRun,
+} from './write-run.ts';
 
 interface Lane {
   readonly connection: NodeConnection;
@@ -67,6 +74,8 @@ export class WriteBatcher {
   readonly #inFlight = new Set<readonly WriteRun[]>();
   readonly #rejected: RejectedWrites<WriteRun>;
   #waiters: { readonly sequence: number; readonly resolve: () => void }[] = [];
+  /** Each is called after every round of sending, until it removes itself. */
+  readonly #watchers = new Set<() => void>();
   #sequence = 0;
   #waitingBytes = 0;
   #scheduled = false;
@@ -93,8 +102,8 @@ export class WriteBatcher {
   }
 
   /**
-   * Like `write()`, for drafts that are stored all or none. Resolves to the result of the first. They are appends, unless
-   * they have `atomic`: then they are sent once, and the caller decides about a retry.
+   * Like `write()`, for drafts that are stored all or none. Resolves to the result of the first. Unless they are
+   * appends and `isOrdered()`, they are sent once, and the caller decides about a retry.
    */
   writeWhole(
     partition: string,
@@ -147,7 +156,8 @@ export class WriteBatcher {
     );
     const result = fill(run);
     if (run.hasPutKeys) this.#order.track(run);
-    else if (run.atomic === undefined) this.#appends.add(run);
+    else if (isOrdered(run.atomic)) this.#appends.add(run);
+    if (run.atomic !== undefined) run.seenAtCall = this.#seen.of(partition);
     // Another process may have sent these appends. If that has stored them, the first retry keeps their records.
     if (how.isRetry) {
       [run.send, run.needsLookup] = [{ ...FIRST_SEND, attempt: 1, retryAttempt: 1 }, true];
@@ -205,6 +215,31 @@ export class WriteBatcher {
     return new Promise((resolve) => void this.#waiters.push({ sequence: this.#sequence, resolve }));
   }
 
+  /**
+   * Resolves in a later event-loop iteration, once the partition's writes have settled, to the last counter of its appends
+   * or 0. Like other writes, the caller waits for a put only briefly. It must hold back the partition's new writes.
+   */
+  drained(partition: string): Promise<number> {
+    const { runtime } = this.#pool;
+    const line = this.#appends.lineOf(partition);
+    let timer: Timer | undefined;
+    const stopWaitingForPuts = (): void => {
+      timer = undefined;
+      this.#schedule();
+    };
+    if (this.#order.hasUnsettled(partition)) timer = runtime.setTimeout(stopWaitingForPuts, STRICT_MS);
+    this.#schedule();
+    return new Promise((resolve) => {
+      const watcher = (): void => {
+        if (this.#appends.lineOf(partition) || (timer && this.#order.hasUnsettled(partition))) return;
+        runtime.clearTimeout(timer);
+        this.#watchers.delete(watcher);
+        resolve(line?.floor ?? 0);
+      };
+      this.#watchers.add(watcher);
+    });
+  }
+
   #oldestSequence(): number {
     const firsts = [
       ...[...this.#lanes.values()].map(({ queue }) => queue.oldest),
@@ -253,6 +288,7 @@ export class WriteBatcher {
       this.#reroute();
       for (const lane of this.#lanes.values()) this.#pump(lane);
       this.#watchHeld();
+      for (const watcher of this.#watchers) watcher();
       if (this.#waiters.length === 0) return;
       const oldest = this.#oldestSequence();
       for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();

@@ -66,6 +66,11 @@ export type Stored = Version & Pick<WriteResult, 'acks' | 'isRepeat'>;
 /** What makes a write to a serial partition conditional or repeatable. */
 export type Atomic = Pick<ConditionalWrite, 'conditions' | 'ifHead' | 'idempotencyKey'>;
 
+/** Whether a write of only appends is retried by the batcher, which keeps it in call order. */
+export function isOrdered(atomic: Atomic | undefined): boolean {
+  return atomic === undefined || (atomic.idempotencyKey !== undefined && atomic.ifHead === undefined);
+}
+
 /** The place of a run of appends in its partition's line (append-order.ts). */
 export interface Place {
   readonly run: WriteRun;
@@ -128,8 +133,10 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   limitRefusals = 0;
   /** Called once the writes have their outcome. */
   onSettled: ((run: WriteRun) => void) | undefined;
-  /** Set if the run is one write, which its caller retries. */
+  /** Set if the run is one write, which its caller retries unless it has a `place`. */
   atomic: Atomic | undefined;
+  /** For appends with an idempotency key, the partition's highest known counter when they were called. */
+  seenAtCall = 0;
   /** Set for a run of appends, which the batcher retries and keeps in order. */
   place: Place | undefined;
   send = FIRST_SEND;

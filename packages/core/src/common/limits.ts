@@ -89,7 +89,7 @@ export const LIMITS = {
   carriedBytesMax: 256 * MIB,
   /** Small hints for a node that is down are merged once this many have accumulated. */
   joinedHintsMax: 128,
-  /** Appends with idempotency keys per request, and the value size above which such an append gets its own request. */
+  /** Appends with idempotency keys per request, and the size of values above which a request shares no call. */
   keyedAppendsMax: 256,
   keyedValueBytesMax: 4 * KIB,
   /** Writes to serial partitions per request, and their conditions in total. */

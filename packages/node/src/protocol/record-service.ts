@@ -60,6 +60,10 @@ export interface KeyedResult extends WrittenGroup {
   readonly isRepeat?: boolean | undefined;
   /** Whether the key was recorded with the same `batchHash` as this request has. */
   readonly isSameBatch?: boolean | undefined;
+  /** The results of the first appends of the request's `rest`. */
+  readonly rest?: readonly Omit<KeyedResult, 'rest'>[] | undefined;
+  /** Whether an attempt at any of the request's appends has had an unknown outcome. */
+  readonly wasInDoubt?: boolean | undefined;
 }
 
 /** Values to append under one idempotency key, all or none. */

@@ -109,11 +109,19 @@ export const IdempotencyKey = z.string().min(1).max(IDEMPOTENCY_KEY_LENGTH_MAX);
 export const KeyedAppendInput = z.object({
   partition: PartitionId,
   key: IdempotencyKey,
-  /** The ID of the caller's token, which has its own keys. Set by a gateway or node that forwards the append. */
+  /** The ID of the caller's token, whose principal has its own keys. Set by a gateway or node that forwards the append. */
   token: z.string().optional(),
   /** A hash of the whole batch of which these values are the first part. The key then conflicts with any other batch. */
   batchHash: z.string().max(64).optional(),
   values: z.array(Bytes).min(1).max(LIMITS.batchRecordsMax).readonly(),
+  /** The counter of an earlier append. A retry does not keep an unacknowledged record at or below it. */
+  after: Counter.optional(),
+  /** Appends to store after this one, in order. The node may leave out any number at the end, and an older one all. */
+  rest: z
+    .array(z.object({ key: IdempotencyKey, value: Bytes, batchHash: z.string().max(64).optional() }))
+    .max(LIMITS.keyedAppendsMax)
+    .readonly()
+    .optional(),
   consistency: AnyWriteLevel.optional(),
 });
 

@@ -10,6 +10,8 @@ import type { Task } from '@mendlog/transport/tasks';
 import type { Catalog } from '../cluster/catalog/catalog.ts';
 import type { CatalogProposer } from '../cluster/catalog/catalog-proposer.ts';
 import type { PartitionChanges, PartitionGuard } from '../cluster/catalog/partition-changes.ts';
+import type { TokenStore } from '../cluster/tokens/token-store.ts';
+import type { TokenSync } from '../cluster/tokens/token-sync.ts';
 import type { Log } from '../common/log.ts';
 import type { Clocks } from '../peers/clocks.ts';
 import type { DiskMonitor } from '../peers/disk-monitor.ts';
@@ -82,6 +84,8 @@ interface ClusterAccess<Calls extends PeerCalls> {
   readonly catalog: Catalog;
   readonly entries: CatalogProposer;
   readonly changes: PartitionChanges;
+  readonly tokens: Pick<TokenStore, 'find' | 'entries' | 'digest'>;
+  readonly tokenSync: Pick<TokenSync, 'refresh'>;
 }
 
 /** Replicated reads and writes. `records` routes a write to its partition's coordinator, and `quorumWrites` does not. */

@@ -3,6 +3,7 @@
  *
  * I25: all responses for a key name one version, and only calls with that record's value succeed. In the end the
  * replicas hold exactly that record, unless it was trimmed.
+ * I10: the acknowledged appends of a burst, with and without keys, have ascending versions.
  */
 import { type Client, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
@@ -13,6 +14,7 @@ import { versionOf } from './recorder.ts';
 import type { Workload, WorkloadContext } from './workload.ts';
 
 const KEYED_PARTITION = 'keyed-1';
+const BURST_PARTITION = 'keyed-2';
 /** The interval at which all clients move on to a new idempotency key. */
 const KEY_MS = 150;
 
@@ -29,7 +31,7 @@ export function idempotencyWorkloads(context: WorkloadContext): Workload[] {
     const client = cluster.connect(`client${i + 1}`);
     const random = cluster.world.randomOf(`client${i + 1}`);
     return {
-      step: () => calls.step(client, random),
+      step: () => (random.chance(0.15) ? calls.burst(client, random) : calls.step(client, random)),
       close: client.close,
       ...(i === 0 && { write: () => calls.repeatAll(client, random), epilogue: () => calls.checkReplicas() }),
     };
@@ -41,6 +43,7 @@ class KeyedCalls {
   readonly #responses = new Map<string, Response[]>();
   readonly #repeated = new Set<string>();
   readonly #hasTrims: boolean;
+  #bursts = 0;
 
   constructor({ cluster }: WorkloadContext) {
     this.#cluster = cluster;
@@ -58,6 +61,21 @@ class KeyedCalls {
     const leaving = new AbortController();
     if (random.chance(0.3)) void scheduler.sleep(random.below(100)).then(() => leaving.abort());
     await this.#append(client, key, random, leaving.signal);
+  }
+
+  async burst(client: Client, random: Random): Promise<void> {
+    const { world } = this.#cluster;
+    const partition = client.partition(BURST_PARTITION, { codec: textCodec });
+    const burst = ++this.#bursts;
+    const appends = Array.from({ length: random.between(2, 8) }, (_, i) =>
+      partition.append(`${burst}.${i}`, random.chance(0.7) ? { idempotencyKey: `${burst}.${i}` } : {}),
+    );
+    const ids = (await Promise.allSettled(appends)).flatMap((one) =>
+      one.status === 'fulfilled' ? one.value.id : [],
+    );
+    world.count(ids.length === appends.length ? 'burst stored' : 'burst failed');
+    if (ids.some((id, i) => id <= (ids[i - 1] ?? 0)))
+      world.violated('I10', `the appends of burst ${burst} got the counters ${ids}`, BURST_PARTITION);
   }
 
   /**

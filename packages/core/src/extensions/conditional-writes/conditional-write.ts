@@ -23,7 +23,7 @@ export interface ConditionalWrite extends PackedGroup {
   /** The highest counter that the partition must have. */
   readonly ifHead?: number | undefined;
   readonly idempotencyKey?: string | undefined;
-  /** The ID of the caller's token. Each token has its own idempotency keys. */
+  /** The ID of the caller's token, whose principal has its own idempotency keys. */
   readonly token?: string | undefined;
   /** A level below QUORUM is raised to it. */
   readonly consistency?: WriteLevel | undefined;
@@ -35,7 +35,13 @@ export const SERIAL_BATCH_BYTES_MAX = LIMITS.valueBytesMax - 512;
 export const KEY_STATE_BYTES_MAX = 1024;
 
 /** An upper bound on the bytes that a write takes in the register: its records, and its idempotency key's state. */
-export function bytesInBatch({ partition, bytes, ends, idempotencyKey }: ConditionalWrite): number {
+export function bytesInBatch({
+  partition,
+  bytes,
+  ends,
+  idempotencyKey,
+}: Pick<ConditionalWrite, 'partition' | 'idempotencyKey'> &
+  Record<'bytes' | 'ends', { readonly length: number }>): number {
   const ofRecords = bytes.length + 4 * ends.length + partition.length + 5;
   return idempotencyKey === undefined ? ofRecords : ofRecords + KEY_STATE_BYTES_MAX + 27 * ends.length;
 }

@@ -23,6 +23,8 @@ export interface SerialRequest {
 /** A write's idempotency key: the name of its register, and the hashes of the write's content. */
 export interface KeyUse {
   readonly name: string;
+  /** All names under which the key may be stored, in the order of preference. Defaults to `name`. */
+  readonly names?: readonly string[];
   /** Empty if the content is not compared, because the key was generated for it. */
   readonly hash: string;
   readonly batchHash?: string | undefined;

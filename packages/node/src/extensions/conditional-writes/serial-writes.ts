@@ -35,6 +35,7 @@ import {
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
+import type { KeyNames } from '../idempotency/key-names.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 import { outcomeUnknown } from './partition-owner.ts';
 import type { PartitionOwners } from './partition-owners.ts';
@@ -42,7 +43,7 @@ import type { PartitionOwners } from './partition-owners.ts';
 export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly owners: PartitionOwners;
   readonly ports: Pick<OwnerPorts, 'runtime' | 'publish'>;
-  readonly registerNameOf: (key: Pick<KeyedAppend, 'partition' | 'token' | 'key'>) => string;
+  readonly keyNames: KeyNames;
 }
 
 interface WriteExtras {
@@ -67,6 +68,8 @@ export class SerialWrites {
     try {
       checkConditionalWrite(write);
       const { bytes, idempotencyKey: key } = write;
+      const lookup = key === undefined ? undefined : this.#options.keyNames.lookUp(write.token);
+      if (lookup !== undefined) await lookup;
       const level = this.#levelOf(write);
       const counter = draftFloor(new DataView(bytes.buffer), bytes.byteOffset);
       const request: SerialRequest = {
@@ -105,10 +108,11 @@ export class SerialWrites {
   }
 
   #useOf(write: ConditionalWrite, key: string, batchHash: string | undefined): KeyUse {
-    const { partition, token } = write;
-    const nameOf = (one: string) => this.#options.registerNameOf({ partition, token, key: one });
+    const [{ partition, token }, { keyNames }] = [write, this.#options];
+    const nameOf = (one: string) => keyNames.byToken({ partition, token, key: one });
     const given = slotPositionOf(key);
-    if (given === undefined) return { name: nameOf(key), hash: hashOf(write), batchHash };
+    if (given === undefined)
+      return { ...keyNames.of({ partition, token, key }), hash: hashOf(write), batchHash };
     // Such a key is stored only in its slot, which saves two hashes.
     const position = { slot: nameOf(given.slot), sequence: given.sequence, ownName: () => nameOf(key) };
     return { name: `${position.slot}:${position.sequence}`, hash: '', position };

@@ -42,7 +42,7 @@ export function startConditions(
     noteImport: (partition, untilMs) => consumers.registry.stored.noteImport(partition, untilMs),
   });
   const owners = new PartitionOwners(ports);
-  const writes = new SerialWrites({ ...host, owners, ports, registerNameOf: idempotency.registerNameOf });
+  const writes = new SerialWrites({ ...host, owners, ports, keyNames: idempotency.keyNames });
   const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
   const sweeper: RegisterSweeper = new RegisterSweeper({ ...host, ports, owners, stores, shared, settle });
   const conditions: ConditionalWrites = new ConditionalWrites({

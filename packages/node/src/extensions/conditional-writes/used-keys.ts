@@ -39,8 +39,11 @@ export class UsedKeys {
   }
 
   /** Resolves to undefined if the key is unused. Rejects only if the ballot has ended. */
-  async read({ name, position }: KeyUse): Promise<StoredKey | undefined | MendlogError> {
-    if (position === undefined) return await this.#ports.read(name, { isFreedByDrop: true });
+  async read({ name, names = [name], position }: KeyUse): Promise<StoredKey | undefined | MendlogError> {
+    if (position === undefined)
+      return (await Promise.all(names.map((one) => this.#ports.read(one, { isFreedByDrop: true })))).find(
+        Boolean,
+      );
     const read = (one: string) => this.#ports.read(one, { isFreedByDrop: false });
     const known = this.#known.get(position.slot);
     // An owner of format 14 has stored the key under its own name.

@@ -42,26 +42,29 @@ import type { GroupWriter } from '../../quorum/group-writer.ts';
 import { type Ballot, isReplaced, KeyRegister, type RegisterStore } from '../../quorum/key-register.ts';
 import { coalescingRequests } from '../../quorum/request-coalescer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
+import type { RegisterNames } from './key-names.ts';
 
 interface FirstUsesParts extends Uses<'runtime' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'write'>;
   readonly registers: RegisterStore;
 }
 
-export interface FirstUse {
-  /** The name of the key's register. */
-  readonly name: string;
+export interface FirstUse extends RegisterNames {
   readonly value: Uint8Array;
   readonly hash: string;
   readonly batchHash: string | undefined;
-  readonly caller: RequestCaller;
 }
 
-interface Queued {
-  readonly use: FirstUse;
-  /** The ballot that this node held when it found the key unused. */
+interface Submitted {
+  /** They are stored in this order, in one batch. */
+  readonly uses: readonly FirstUse[];
+  readonly caller: RequestCaller;
+  /** What `ballotIn()` returned before the keys were found unused. */
   readonly lookedUpIn: BatchBallot | undefined;
-  resolve(written: WrittenGroup | undefined): void;
+}
+
+interface Queued extends Submitted {
+  resolve(written: readonly WrittenGroup[]): void;
   reject(cause: unknown): void;
 }
 
@@ -88,7 +91,7 @@ export class FirstUses {
   /** The waiting appends of the partitions that have a batch in flight. */
   readonly #queues = new Map<string, BoundedQueue<Queued>>();
   readonly #ballots = lruCache<string, HeldBallot>(BALLOTS_MAX);
-  readonly #isUsed: (name: string) => Promise<boolean>;
+  readonly #mayExist: (name: string) => Promise<boolean>;
 
   constructor(parts: FirstUsesParts) {
     this.#parts = parts;
@@ -98,20 +101,35 @@ export class FirstUses {
       // A name is a prefix of its register's ballot and states, and of nothing else.
       execute: ({ partition }, names) => parts.survey.mayHavePrefixes(partition, names),
     });
-    this.#isUsed = (name) => lookUp(KEYS, name, LOCAL_CALLER);
+    this.#mayExist = (name) => lookUp(KEYS, name, LOCAL_CALLER);
   }
 
-  /** Appends a value at QUORUM if its key is unused. Resolves to undefined if the key needs a ballot of its own. */
-  async append(partition: string, use: FirstUse): Promise<WrittenGroup | undefined> {
+  /** The partition's ballot, if this node holds it. */
+  ballotIn(partition: string): BatchBallot | undefined {
+    return this.#ballots.peek(partition)?.started;
+  }
+
+  /** The name of a key's register, or undefined if the key is certainly unused. */
+  async usedName({ name, names }: RegisterNames): Promise<string | undefined> {
+    const mayExist = await Promise.all(names.map(this.#mayExist));
+    const candidates = names.filter((_, i) => mayExist[i]);
+    if (candidates.every((one) => one === name)) return candidates[0];
+    for (const one of candidates) if ((await this.#parts.registers.first(one)) !== undefined) return one;
+    return name;
+  }
+
+  /**
+   * Appends values at QUORUM, up to the first whose key needs a ballot of its own. Resolves to the results of those that
+   * it has stored.
+   */
+  async append(partition: string, submitted: Submitted): Promise<readonly WrittenGroup[]> {
     const { runtime } = this.#parts;
-    const lookedUpIn = this.#ballots.peek(partition)?.started;
-    // A repeat waits for no batch and no takeover, so it is answered even while writes fail.
-    if (await this.#isUsed(use.name)) return undefined;
     const running = this.#queues.get(partition);
     const queue = running ?? new BoundedQueue<Queued>(QUEUE_BOUNDS);
-    if (!queue.hasCapacity(use.value.length)) throw queue.refusal(runtime.now());
+    const bytes = bytesOf(submitted);
+    if (!queue.hasCapacity(bytes)) throw queue.refusal(runtime.now());
     return await new Promise((resolve, reject) => {
-      queue.add({ use, lookedUpIn, resolve, reject }, use.value.length, runtime.now());
+      queue.add({ ...submitted, resolve, reject }, bytes, runtime.now());
       if (running !== undefined) return;
       this.#queues.set(partition, queue);
       tasksOf(runtime).watch('keyed-appends', this.#drain(partition, queue));
@@ -150,7 +168,7 @@ export class FirstUses {
         // After a rival's takeover, nothing was sent, and the keys continue singly.
         const goesOn = isReplaced(toMendlogError(thrown));
         for (const { resolve, reject } of batch)
-          if (goesOn) resolve(undefined);
+          if (goesOn) resolve([]);
           else reject(thrown);
       }
     }
@@ -198,16 +216,20 @@ export class FirstUses {
 
   async #run(partition: string, ballot: BatchBallot, batch: readonly Queued[]): Promise<void> {
     const { runtime, writer } = this.#parts;
-    // A lookup counts only if it began after the takeover.
-    const isUsed = await Promise.all(
-      batch.map(({ use, lookedUpIn }) => lookedUpIn !== ballot && this.#isUsed(use.name)),
+    const unused = await Promise.all(
+      batch.map(async ({ uses, lookedUpIn }) => {
+        // A lookup counts only if it began after the takeover.
+        if (lookedUpIn === ballot) return uses;
+        const firstUsed = (await Promise.all(uses.map((use) => this.usedName(use)))).findIndex(Boolean);
+        return firstUsed < 0 ? uses : uses.slice(0, firstUsed);
+      }),
     );
-    for (const [i, { resolve }] of batch.entries()) if (isUsed[i]) resolve(undefined);
-    const fresh = batch.filter((_, i) => !isUsed[i]);
+    for (const [i, { resolve }] of batch.entries()) if (unused[i]?.length === 0) resolve([]);
+    const fresh = unused.flat();
     if (fresh.length === 0) return;
-    const values = fresh.map(({ use }) => use.value);
+    const values = fresh.map(({ value }) => value);
     const drafts = newAppendDrafts(runtime, partition, values);
-    const keys = fresh.map(({ use: { name, hash, batchHash } }, i): BatchedKey => {
+    const keys = fresh.map(({ name, hash, batchHash }, i): BatchedKey => {
       const appendKey = asBuffer(appendKeyOf(drafts[i] as Draft)).toString('base64');
       return batchHash === undefined ? [name, hash, appendKey] : [name, hash, appendKey, batchHash];
     });
@@ -226,15 +248,22 @@ export class FirstUses {
       }),
     );
     await this.#put(states).catch(unconfirmed);
+    const parts = batch.map(({ resolve }, i) => {
+      const uses = unused[i] ?? [];
+      return { uses, written: results.splice(0, uses.length), resolve };
+    });
     // @mutation batch-result-not-confirmed
     await ballot.confirm().catch(async (thrown: unknown) => {
       // The ballot may only have expired. A result stands unless its key has had a ballot of its own.
       await Promise.allSettled(
-        fresh.map(async ({ use, resolve }, i) => (await this.resultOf(use.name)) && resolve(results[i])),
+        parts.map(async ({ uses, written, resolve }) => {
+          if ((await Promise.all(uses.map(({ name }) => this.resultOf(name)))).every(Boolean))
+            resolve(written);
+        }),
       );
       unconfirmed(thrown);
     });
-    for (const [i, { resolve }] of fresh.entries()) resolve(results[i]);
+    for (const { written, resolve } of parts) resolve(written);
   }
 
   #put(drafts: readonly Draft[]): Promise<unknown> {
@@ -260,12 +289,20 @@ function stateDraft(key: string, state: IdempotencyState): Draft {
 /** Takes the oldest appends, and rejects those whose callers have left. */
 function takeBatch(queue: BoundedQueue<Queued>): Queued[] {
   const batch: Queued[] = [];
-  for (let bytes = 0; batch.length < LIMITS.rangesMax && bytes < BATCH_BYTES_MAX;) {
+  for (let [keys, bytes] = [0, 0]; keys < LIMITS.rangesMax && bytes < BATCH_BYTES_MAX;) {
     const queued = queue.takeOldest();
     if (queued === undefined) break;
-    bytes += queued.use.value.length;
-    if (queued.use.caller.isCancelled) queued.reject(requestAbandoned());
-    else batch.push(queued);
+    if (queued.caller.isCancelled) {
+      queued.reject(requestAbandoned());
+      continue;
+    }
+    batch.push(queued);
+    keys += queued.uses.length;
+    bytes += bytesOf(queued);
   }
   return batch;
+}
+
+function bytesOf({ uses }: Submitted): number {
+  return uses.reduce((sum, { value }) => sum + value.length, 0);
 }

@@ -29,7 +29,10 @@ export async function routeKeyedAppend(
     refusal.code === 'READ_TIMEOUT' ||
     isTransient(refusal, { waitsForCapacity: true });
   const retries = retriesFor(runtime, caller, { sendsMax: SENDS_MAX, waitsOut });
-  return await sendWithRetries(retries, () => sendOnce(routes, append, caller));
+  return await sendWithRetries(retries, async ({ unknown }) => ({
+    ...(await sendOnce(routes, append, caller)),
+    ...(unknown !== undefined && { wasInDoubt: true }),
+  }));
 }
 
 async function sendOnce(

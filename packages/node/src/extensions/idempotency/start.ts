@@ -1,5 +1,6 @@
 /** Idempotency keys: an append that is repeated with the same key is stored once. */
 
+import { isSerialPartition } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
@@ -8,7 +9,8 @@ import { GroupWriter } from '../../quorum/group-writer.ts';
 import type { RegisterStore } from '../../quorum/key-register.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
 import { FirstUses } from './first-uses.ts';
-import { KeyedAppends, registerNameOf } from './keyed-appends.ts';
+import { KeyNames } from './key-names.ts';
+import { executeAtOnce, KeyedAppends } from './keyed-appends.ts';
 import type { idempotencyCalls } from './peer-calls.ts';
 import { RecordedDrops } from './recorded-drops.ts';
 import { registerStores } from './register-store.ts';
@@ -20,7 +22,7 @@ type Diversion = (append: KeyedAppend, caller: RequestCaller) => Promise<KeyedRe
 export interface Idempotency {
   readonly peerHandlers: Handlers<typeof idempotencyCalls>;
   readonly registersIn: (partition: string) => RegisterStore;
-  readonly registerNameOf: typeof registerNameOf;
+  readonly keyNames: KeyNames;
   readonly drops: Pick<RecordedDrops, 'droppedTo'>;
   /** Offers each append that this node is to execute to another extension first. */
   divert(diversion: Diversion): void;
@@ -33,17 +35,22 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
   const registers = registersIn(IDEMPOTENCY_PARTITION);
   const drops = new RecordedDrops({ ...host, writer, registers });
   const firstUses = new FirstUses({ ...host, writer, registers });
-  const keyedAppends = new KeyedAppends({ ...host, firstUses, writer, registers, drops });
+  const keyNames = new KeyNames(host);
+  const keyedAppends = new KeyedAppends({ ...host, firstUses, keyNames, writer, registers, drops });
   let diverted: Diversion | undefined;
-  const execute: KeyedAppends['execute'] = (append, caller) =>
+  const executeHere: KeyedAppends['execute'] = (append, caller) =>
     diverted?.(append, caller) ?? keyedAppends.execute(append, caller);
+  const execute: KeyedAppends['execute'] = (request, caller) =>
+    isSerialPartition(request.partition)
+      ? executeAtOnce(request, (append) => executeHere(append, caller))
+      : executeHere(request, caller);
   const routes = { ...host, keyedAppends: { execute } };
   host.hooks.serveKeyedAppends((append, caller = LOCAL_CALLER) => routeKeyedAppend(routes, append, caller));
   host.hooks.beforeForgettingDrops((partitions) => drops.keep(partitions));
   return {
     peerHandlers: { appendOnce: execute },
     registersIn,
-    registerNameOf,
+    keyNames,
     drops,
     divert(diversion) {
       diverted = diversion;

@@ -5,20 +5,22 @@ import { expect, test } from 'vitest';
 import { FirstUses } from '../../../src/extensions/idempotency/first-uses.ts';
 import { LOCAL_CALLER } from '../../../src/protocol/request-caller.ts';
 
-test('first uses: a full queue refuses appends, and a repeat does not wait for it', async () => {
+test('first uses: a full queue refuses appends', async () => {
   const takeover = Promise.withResolvers<never>();
   const parts = {
     runtime: systemRuntime,
     registers: { put: () => takeover.promise },
-    survey: { mayHavePrefixes: async (_: string, names: string[]) => names.map((name) => name === 'used') },
   };
   const firstUses = new FirstUses(parts as never);
   const value = new Uint8Array(LIMITS.valueBytesMax);
   const append = (name: string) =>
-    firstUses.append('p', { name, value, hash: '', batchHash: undefined, caller: LOCAL_CALLER });
+    firstUses.append('p', {
+      uses: [{ name, names: [name], value, hash: '', batchHash: undefined }],
+      caller: LOCAL_CALLER,
+      lookedUpIn: undefined,
+    });
   const waiting = Array.from({ length: LIMITS.writeQueueBytesMax / value.length }, (_, i) => append(`${i}`));
   await expect(append('over')).rejects.toMatchObject({ code: 'OVERLOADED' });
-  expect(await append('used')).toBeUndefined();
   await systemRuntime.nextIteration();
   takeover.reject(new MendlogError('DISK_FULL', 'planted'));
   expect(new Set(await Promise.all(waiting.map((one) => one.catch(({ code }) => code))))).toEqual(

@@ -72,7 +72,9 @@ export const batches = {
       appends: z
         .array(KeyedAppendInput.extend({ values: z.array(Bytes).length(1).readonly() }))
         .min(1)
-        .max(LIMITS.keyedAppendsMax),
+        .refine(
+          (all) => all.reduce((sum, { rest = [] }) => sum + 1 + rest.length, 0) <= LIMITS.keyedAppendsMax,
+        ),
     }),
     { needs: 'append', route: 'local', scope: 'custom', audit: false },
   ).returns<(KeyedResult | { readonly ok: false; readonly error: ErrorShape })[]>(),

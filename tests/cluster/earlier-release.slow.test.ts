@@ -236,7 +236,7 @@ test.each(OLDER)('release %s: its nodes are refused, and an upgrade loses nothin
   release = today;
   const { log, warnings, advice } = recordedWarnings();
   const { service, url } = await cluster.start('n1', { log });
-  const refused = { status: 'DOWN', upgradeAdvice: expect.stringMatching(UPGRADE_ADVICE) };
+  const refused = { status: 'DOWN', refusal: expect.stringMatching(UPGRADE_ADVICE) };
   await expect
     .poll(() => service.health(), PATIENT)
     .toMatchObject({ status: 'DOWN', nodes: [{ status: 'UP' }, refused, refused] });
@@ -291,7 +291,7 @@ test.each(OLDER)('release %s: a gateway refuses its nodes', async (_, old) => {
 
 test('joining: the previous release can be added, and an older one neither joins nor is joined', async () => {
   const releases: Record<string, Release> = { old: format14, supported: previous };
-  await using cluster = await BareCluster.start(1, {}, (options) =>
+  await using cluster = await BareCluster.start(2, {}, (options) =>
     (releases[options.id] ?? today).createNode(options),
   );
   const client = cluster.client('n1');

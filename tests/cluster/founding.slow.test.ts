@@ -80,12 +80,34 @@ test('founding: a cluster that restarts before its first write applies its zones
   expect((await orders.details())?.primaries).toContain('n3');
 });
 
-test('founding: the first node of a grown cluster starts none after it has lost its disk', async () => {
+test('founding: a single node grows only with join, and then founds no second cluster', async () => {
+  await using cluster = BareCluster.empty();
+  await cluster.start('a');
+  const client = cluster.client('a');
+  await client.partition('accounts').put('ann', 100);
+  const { url: join } = await cluster.start('b');
+  await cluster.start('c');
+  await expect(client.cluster.change({ add: ['b', 'c'] })).rejects.toThrow(`restart it with --join ${join}`);
+  await cluster.restartToGrow('a', { join });
+  await cluster.client('a').cluster.change({ add: ['b', 'c'] });
+  await cluster.stopAll();
+  cluster.wipe('a');
+  await cluster.start('a', { join });
+  const accounts = cluster.client('a', { timeoutMs: 500 }).partition('accounts');
+  await expect(accounts.get('ann')).rejects.toThrow('waiting to be added');
+  await expect(accounts.put('ann', 5)).rejects.toThrow('waiting to be added');
+  await cluster.startAll({}, ['b', 'c']);
+  await cluster.node('a').ready({ synced: true });
+  expect(await cluster.client('a').partition('accounts').get('ann')).toMatchObject({ value: 100 });
+});
+
+test('founding: a first node without join that has lost its disk waits for its cluster to call', async () => {
   await using cluster = BareCluster.empty();
   const [port, secret] = [await freePort(), 'the secret of this test'];
   const first = { listen: `0.0.0.0:${port}`, advertise: `http://127.0.0.1:${port}`, secret };
   await cluster.start('a', first);
   for (const id of ['b', 'c']) await cluster.start(id, { secret, join: first.advertise });
+  await cluster.restartToGrow('a', first);
   const accounts = () => cluster.client('a', { secret, nodes: [first.advertise] }).partition('accounts');
   await cluster.client('a', { secret, nodes: [first.advertise] }).cluster.change({ add: ['b', 'c'] });
   await accounts().put('ann', 100);

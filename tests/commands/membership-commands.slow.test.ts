@@ -28,12 +28,17 @@ test('cluster: a node is added, and the first node is removed and cannot rejoin'
   const listening = (node: Command) => untilPrinted(node, ' listens on ', 'stdout');
   const cluster = (...args: string[]) => runMendlog(['cluster', ...args, '--cluster', urlOf(1)]);
 
-  await using first = serve(1);
-  await listening(first);
+  await using alone = serve(1);
+  await listening(alone);
   await using client = createClient({ nodes: [urlOf(1)] });
   await client.partition('settings').put('colour', 'green');
   await using second = serve(2, '--join', urlOf(1), '--zone', 'west');
   await listening(second);
+  expect((await cluster('add', 'node2', '--yes')).stderr).toContain(`restart it with --join ${urlOf(2)}`);
+  alone.kill('SIGTERM');
+  await alone.ended;
+  await using first = serve(1, '--join', urlOf(2));
+  await listening(first);
   const waiting = await eventually(
     'node2 to wait',
     () => cluster('status'),

@@ -121,9 +121,26 @@ export class BareCluster implements AsyncDisposable {
     return options;
   }
 
+  /**
+   * Restarts the first node with `join`, without which it cannot grow. Its later starts omit that, like those of a
+   * cluster that grew under an earlier release.
+   */
+  async restartToGrow(id: string, options: Partial<NodeOptions> = {}): Promise<void> {
+    const join = this.running.map(({ url }) => url);
+    await this.stop(id);
+    await this.start(id, { join, ...options });
+    await using client = createClient({ nodes: [this.node(id).url], secret: options.secret });
+    await soon(
+      'the other nodes to announce themselves',
+      () => client.cluster.status(),
+      ({ nodes }) => nodes.length === join.length,
+    );
+  }
+
   /** Starts the nodes of an empty cluster, and adds all but the first. */
   async form(ids: readonly string[], options: Partial<NodeOptions> = {}): Promise<Client> {
     for (const id of ids) await this.start(id, options);
+    await this.restartToGrow(ids[0] ?? '', options);
     const client = this.client(ids[0] ?? '', { secret: options.secret });
     await client.cluster.change({ add: ids.slice(1) });
     return client;

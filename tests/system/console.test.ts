@@ -223,7 +223,10 @@ test(
   'console: it shows a node that waits to be added, and then the change',
   async () => {
     using data = temporaryFolder();
-    await using first = await createNode({ id: 'first', dataDir: `${data.path}/1`, listen: '127.0.0.1:0' });
+    const options = { id: 'first', dataDir: `${data.path}/1`, listen: '127.0.0.1:0' };
+    const founder = await createNode(options);
+    await founder.close();
+    await using first = await createNode({ ...options, join: founder.url });
     await using _second = await createNode({
       id: 'second',
       dataDir: `${data.path}/2`,

@@ -93,6 +93,14 @@ test.each<[Values, string]>([
   expect(() => renderText({ ...MINIMAL, ...values })).toThrow(message);
 });
 
+test('helm chart: a sole founder that has founded its cluster joins it from then on', () => {
+  const single = { ...MINIMAL, founders: 1, replicas: 1 };
+  expect(renderText(single)).toContain('MENDLOG_PEERS');
+  const founded = renderText({ ...single, founded: true });
+  expect(founded).not.toContain('MENDLOG_PEERS');
+  expect(founded).toMatch(/MENDLOG_JOIN\s+value: \S+-0\.\S+,\S+-1\./);
+});
+
 test.each(['a'.repeat(45), 'logs.eu', '1st'])('helm chart: refuses the release name %s', (release) => {
   expect(() => renderText(MINIMAL, release)).toThrow('choose another release name');
 });

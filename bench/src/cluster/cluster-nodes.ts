@@ -44,6 +44,7 @@ export class ClusterNodes implements AsyncDisposable {
   readonly #urlOf: Record<string, string> = {};
   /** The nodes that founded the cluster. Later ones join through them. */
   #founders: Readonly<Record<string, string>> = {};
+  #isGrowing = false;
   readonly #running = new Map<string, Child>();
   readonly #exits: Promise<void>[] = [];
 
@@ -103,11 +104,18 @@ export class ClusterNodes implements AsyncDisposable {
       dataDir: this.dataDir(id),
       listen: new URL(this.url(id)).host,
       replicationFactor: REPLICATION,
-      ...(id in peers ? { peers } : { join: Object.values(peers) }),
+      ...(id in peers && !this.#isGrowing ? { peers } : { join: Object.values(peers) }),
       ...this.#options.node,
     };
     const failure = await this.#fork(id, NODE_PROCESS, { options, checkout });
     if (failure !== '') throw new Error(`${id} did not start: ${failure}`);
+  }
+
+  /** Restarts a single founder with `join`, without which it cannot grow. */
+  async prepareToGrow(id: string): Promise<void> {
+    await this.stop(id);
+    this.#isGrowing = true;
+    await this.startNode(id);
   }
 
   /** Starts a new node that waits to be added. */

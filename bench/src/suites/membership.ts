@@ -53,7 +53,7 @@ export default defineSuite(FLAGS, async (run, options) => {
     count: upgradeFrom === undefined ? 1 : 3,
   });
   await fill(nodes, partitions, records);
-  if (upgradeFrom !== undefined) await upgrade(nodes);
+  await (upgradeFrom === undefined ? nodes.prepareToGrow('node1') : upgrade(nodes));
   await using client = createClient({ nodes: nodes.urls });
   const load = new CheckedLoad(client, partitions, rate);
   const rows: Row[] = [];

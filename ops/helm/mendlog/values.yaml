@@ -5,8 +5,10 @@ imagePullSecrets: []
 # The number of node pods. See "Scaling" in ops/README.md before you change it.
 replicas: 3
 # How many pods found the cluster. Later pods join it. Fixed at installation, and the minimum for `replicas`.
-# Use 1 only for development: a sole founder that loses its volume serves as an empty cluster until a peer reaches it.
 founders: 3
+# With `founders: 1`, set this after the installation and before you scale out. The first pod then founds no second
+# cluster if it loses its volume.
+founded: false
 
 # Set one of these two. `tlsSecret` names a Secret of type kubernetes.io/tls, with which all pods serve HTTPS.
 # `plaintext` accepts tokens over plain HTTP, for a service mesh or a network that you trust.

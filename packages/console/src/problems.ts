@@ -63,20 +63,15 @@ export function problemsOf(
       isSevere: used >= max,
     })),
   ];
-  const down = nodes
-    .filter((node) => node.status === 'DOWN' && !node.upgradeAdvice && !node.refusal)
-    .map(({ id }) => id);
+  const down = nodes.filter((node) => node.status === 'DOWN' && !node.refusal).map(({ id }) => id);
   if (status === 'DOWN')
     problems.push({
       what: 'Some partitions cannot be read or written.',
       todo: 'Too few of their replicas are up to form a quorum.',
       isSevere: true,
     });
-  for (const { id, upgradeAdvice, refusal } of nodes)
-    if (upgradeAdvice)
-      problems.push({ what: `${id} counts as down.`, todo: `${upgradeAdvice}.`, isOutage: true });
-    else if (refusal)
-      problems.push({ what: `${id} is refused.`, todo: `Reason: ${refusal}.`, isOutage: true });
+  for (const { id, refusal } of nodes)
+    if (refusal) problems.push({ what: `${id} is refused.`, todo: `Reason: ${refusal}.`, isOutage: true });
   if (down.length > 0) {
     problems.push({
       what: `${listed(down)} ${down.length === 1 ? 'is' : 'are'} down.`,

@@ -313,9 +313,9 @@ test('losses: no proof overrides one, and only the incidents of other partitions
 });
 
 test('problems: a node whose release is too old gets the advice to upgrade, not to restart', () => {
-  const nodes = [{ id: 'n1', url: '', status: 'DOWN' as const, upgradeAdvice: 'n1 is old: upgrade it' }];
+  const nodes = [{ id: 'n1', url: '', status: 'DOWN' as const, refusal: 'n1 is old: upgrade it' }];
   expect(problemsOf({ status: 'DEGRADED', nodes }, undefined)).toEqual([
-    { what: 'n1 counts as down.', todo: 'n1 is old: upgrade it.', isOutage: true },
+    { what: 'n1 is refused.', todo: 'Reason: n1 is old: upgrade it.', isOutage: true },
   ]);
 });
 

@@ -38,7 +38,8 @@ export class ClusterNode implements TestNode {
   readonly #folder: string;
   readonly #options: TestNodeOptions;
   readonly #endings = new Set<Promise<void>>();
-  readonly #isAdded: boolean;
+  /** Whether the node starts with `join`. */
+  #isAdded: boolean;
   /** The nodes that the running instance has links to. */
   #linked: readonly string[] = [];
   #starts = 1;
@@ -82,6 +83,15 @@ export class ClusterNode implements TestNode {
     return this.#linked.includes(id);
   }
 
+  /** Restarts a single node with `join`, unless it has that already, so that the cluster may grow. */
+  async prepareToGrow(): Promise<void> {
+    if (this.#isAdded || this.#linked.length > 1) return;
+    this.#isAdded = true;
+    await this.#node?.close();
+    this.kill();
+    await this.start();
+  }
+
   async start(): Promise<void> {
     this.#start = this.#startNow().finally(() => {
       this.#start = undefined;
@@ -95,7 +105,7 @@ export class ClusterNode implements TestNode {
       const peers = await this.#network.connect(this.id, port);
       this.#linked = Object.keys(peers);
       const { [this.id]: advertise, ...others } = peers;
-      const place = this.#isAdded ? { peers: others, join: Object.values(others), advertise } : { peers };
+      const place = this.#isAdded ? { peers: others, join: Object.values(peers), advertise } : { peers };
       const own = { id: this.id, dataDir: this.#dataDir, listen: `127.0.0.1:${port}`, ...place };
       try {
         this.#node = await createNode({ ...this.#options, ...own });

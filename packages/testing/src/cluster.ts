@@ -97,7 +97,10 @@ export class TestCluster implements AsyncDisposable {
     if (wasAllDown) await this.#untilClientReconnects();
   }
 
-  /** Starts another node and adds it to the cluster. Resolves once it holds its replicas. */
+  /**
+   * Starts another node and adds it to the cluster. Resolves once it holds its replicas. A single node is
+   * restarted first.
+   */
   async addNode(options: Pick<TestNodeOptions, 'zone'> = {}): Promise<TestNode> {
     checkNames('addNode', options, new Set(['zone']));
     const { zone } = options;
@@ -106,6 +109,10 @@ export class TestCluster implements AsyncDisposable {
       ...this.#options,
       ...(zone && { zone }),
     });
+    if (this.#nodes.length === 1) {
+      await this.#expect(this.#nodes[0]?.id ?? '', ['running']).prepareToGrow();
+      await this.#untilClientReconnects();
+    }
     await this.#network.open([node.id]);
     this.#nodes = [...this.#nodes, node];
     try {

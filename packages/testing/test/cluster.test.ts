@@ -177,3 +177,12 @@ test('a node is added, and a killed one is removed', { timeout: 60_000 }, async 
   expect((await replicasOf(cluster, 'visits')).sort()).toEqual(['node2', 'node3', 'node4']);
   expect(await valuesOf(cluster)).toEqual(['before', 'after']);
 });
+
+test('a single node grows, and restarts as a member', { timeout: 60_000 }, async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await visitsOf(cluster).append('before');
+  await cluster.addNode();
+  await cluster.kill('node1');
+  await cluster.restart('node1');
+  expect(await valuesOf(cluster)).toEqual(['before']);
+});

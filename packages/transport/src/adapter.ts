@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import { WebSocketServer } from 'ws';
+import { CLUSTER_HEADER } from './cluster-label.ts';
 import type { ConnectionFaults, Refusal } from './connection-faults.ts';
 import { formatGrant, GRANT_HEADER } from './connection-limits.ts';
 import { refusalOfProtocols } from './previous-release.ts';
@@ -50,6 +51,8 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
   server.on('headers', (headers) => {
     headers.push(`${GRANT_HEADER}: ${formatGrant(served.grant)}`);
     if (options.nodeId !== undefined) headers.push(`${NODE_HEADER}: ${options.nodeId}`);
+    const label = served.publishLabel();
+    if (label !== undefined) headers.push(`${CLUSTER_HEADER}: ${label}`);
   });
 
   const refusalOf = (request: IncomingMessage): Refusal | undefined => {

@@ -8,13 +8,15 @@
  * are rejected unsent with OVERLOADED.
  *
  * It also replaces an open socket that is silent, or leads to the wrong node or to one without a quorum: see
- * redial-rule.ts.
+ * redial-rule.ts. A socket that leads to another cluster never opens: see expected-cluster.ts.
  */
 
 import type { Duplex } from 'node:stream';
 import { type Backoff, backoffMs, LIMITS, MendlogError } from '@mendlog/core';
 import { callsOver, type Outcome, type OutgoingCall, type SendCall, type SentCall } from './calls.ts';
+import { CLUSTER_ID, type ClusterLabel, parseLabel } from './cluster-label.ts';
 import { ServerClock } from './deadlines.ts';
+import type { ExpectedCluster, Sighting } from './expected-cluster.ts';
 import { Link } from './link/link.ts';
 import {
   decodeResponse,
@@ -60,6 +62,10 @@ export interface ConnectionOptions extends ConnectionKey {
   readonly suspectAfterMs?: number | undefined;
   /** The ID of the node that the URL should lead to. Undefined if any will do. */
   readonly expectedNode?: () => string | undefined;
+  /** Judges the cluster that the other end names. Its sightings must include this connection's. */
+  readonly expectedCluster?: Pick<ExpectedCluster, 'review' | 'refusalOf'>;
+  /** Whether a procedure may be called on the open socket. Any other call is rejected unsent, with UNREACHABLE. */
+  readonly mayCall?: (path: string) => boolean;
   /** Checks continuously that the node responds. By default, a connection without calls is probed every two seconds. */
   readonly isAlwaysWatched?: boolean;
   /** Called when `isSuspected` changes on the open connection. */
@@ -109,6 +115,10 @@ export class Connection<Calls extends object> {
   /** Counts the responses and items that a caller was waiting for. */
   #deliveries = 0;
   #node: string | undefined;
+  /** The other end of the open socket, or of the last one if that was refused for its cluster. */
+  #reached: { readonly node: string | undefined; readonly label: ClusterLabel | undefined } | undefined;
+  /** Whether the current attempt has been refused, by either end. */
+  #isRefused = false;
   /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
   /** The Link that multiplexes the socket into priority lanes, if the protocol version supports them. */
@@ -172,6 +182,18 @@ export class Connection<Calls extends object> {
     return this.#node;
   }
 
+  get sighting(): Omit<Sighting, 'isGiven'> {
+    const { node, label } = this.#reached ?? {};
+    const isReached = this.#reached
+      ? !this.isOpen || this.isResponsive
+      : this.#failures > 0
+        ? false
+        : undefined;
+    const member = this.#options.expectedNode?.();
+    const isListed = member !== undefined;
+    return { url: this.url, isReached, label, isListed, hasMemberId: isListed && node === member };
+  }
+
   /** The reason why the node has stepped aside (left coordination to other replicas), or undefined if it has not. */
   get aside(): string | undefined {
     return this.#aside;
@@ -204,7 +226,7 @@ export class Connection<Calls extends object> {
     return this.#link?.takePeakBacklogMs() ?? 0;
   }
 
-  /** The node's rejection of the last connection attempt: UNAUTHORIZED or UNREACHABLE. */
+  /** Why either end rejected the last connection attempt: UNAUTHORIZED or UNREACHABLE. */
   get refusal(): MendlogError | undefined {
     return this.#refusal;
   }
@@ -240,6 +262,14 @@ export class Connection<Calls extends object> {
    */
   abandon(isMeant: (path: string) => boolean, why: string): void {
     this.#pending.abandon(isMeant, why);
+  }
+
+  /** Call it when the expected cluster has changed: drops a socket to any other, or reconnects at once. */
+  recheckCluster(): void {
+    // A node that is still founding its cluster may finish its calls, and is judged once it names the cluster.
+    const isFounding = this.#reached?.label?.founders.length === 0 && this.#pending.isWaiting;
+    if (!this.isOpen) this.connectNow();
+    else if (!isFounding) this.#refuseStranger();
   }
 
   /** Drops the socket of an unresponsive node and reconnects. */
@@ -283,10 +313,13 @@ export class Connection<Calls extends object> {
     const { runtime } = this.#ports;
     const rotateKeys = this.#keyRotation();
     const isCurrent = (): boolean => this.#events === events;
+    this.#isRefused = false;
     const events: DialEvents = {
       onRefused: (refusal) => {
         if (!isCurrent()) return;
+        this.#reached = undefined;
         this.#refusal = refusal;
+        this.#isRefused = true;
         rotateKeys(refusal);
       },
       onUnreachable: (error) => {
@@ -305,10 +338,11 @@ export class Connection<Calls extends object> {
         this.#options.onProgress?.();
       },
       onMessage: (bytes) => {
-        if (isCurrent()) this.#receiveFrame(bytes);
+        if (isCurrent() && !this.#isRefused) this.#receiveFrame(bytes);
       },
       onClose: (code, reason) => {
         if (!isCurrent()) return;
+        if (!this.#isRefused) [this.#reached, this.#refusal] = [undefined, undefined];
         // The node closes with this code when the client's token has expired or was revoked.
         if (code === 1008)
           this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
@@ -317,13 +351,15 @@ export class Connection<Calls extends object> {
         this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
         if (code === DRAINED_CLOSE_CODE) this.#options.onShutDown?.();
         this.#reconnectLater();
+        this.#options.expectedCluster?.review();
       },
     };
     this.#events = events;
     return events;
   }
 
-  #onSocketOpen({ socket, handshake: { grant, protocol, node }, clock }: OpenSocket): void {
+  #onSocketOpen({ socket, handshake: { grant, protocol, node, cluster }, clock }: OpenSocket): void {
+    if (!this.#admit(node, cluster)) return;
     if (hasLanes(protocol))
       this.#link = new Link(socket, this.#ports.runtime, (bytes) => this.#receive(bytes));
     this.#socket = this.#link ?? socket;
@@ -337,6 +373,23 @@ export class Connection<Calls extends object> {
     if (!this.#isInProcess) this.#startReviews();
     this.#options.onOpen?.();
     for (const done of [...this.#openWaiters]) done();
+  }
+
+  /** Notes who is at the other end, and returns whether the socket may be used. */
+  #admit(node: string | undefined, label: unknown): boolean {
+    this.#reached = { node, label: parseLabel(label) };
+    this.#options.expectedCluster?.review();
+    this.#refuseStranger();
+    return !this.#isRefused;
+  }
+
+  #refuseStranger(): void {
+    const refusal = this.#options.expectedCluster?.refusalOf(this.url, this.#reached?.label);
+    if (refusal === undefined) return;
+    this.#refusal = refusal;
+    this.#isRefused = true;
+    this.#socket = undefined;
+    this.#attempt?.terminate();
   }
 
   #startReviews(): void {
@@ -456,6 +509,7 @@ export class Connection<Calls extends object> {
       return;
     }
     if (response.id === NOTICE_ID) this.#options.onNotice?.();
+    else if (response.id === CLUSTER_ID && response.type === 'item') this.#admit(this.#node, response.data);
     else if (response.id === CLOCK_ID && response.type === 'item')
       this.#serverClock?.addReading(Number(response.data));
     else if (response.id === CONDITION_ID && response.type === 'item') {
@@ -491,7 +545,7 @@ export class Connection<Calls extends object> {
   #send(call: OutgoingCall, outcome: Outcome): SentCall {
     if (this.#closed) throw new MendlogError('CLOSED', 'the connection was closed');
     const socket = this.#socket;
-    if (socket === undefined)
+    if (socket === undefined || this.#options.mayCall?.(call.path) === false)
       throw new MendlogError(
         this.failure?.code ?? 'UNREACHABLE',
         this.failure?.message ?? `no connection to ${this.url}`,

@@ -1,5 +1,6 @@
 import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { Abandonment } from './abandonment.ts';
+import { CLUSTER_ID } from './cluster-label.ts';
 import type { FaultReason } from './connection-faults.ts';
 import { type Grant, isWithin } from './connection-limits.ts';
 import { Deadlines } from './deadlines.ts';
@@ -133,6 +134,10 @@ export class ServedConnection implements SocketEvents {
 
   notify(): void {
     this.#send({ id: NOTICE_ID, type: 'item', data: null }, 'control');
+  }
+
+  relabel(label: string): void {
+    this.#send({ id: CLUSTER_ID, type: 'item', data: label }, 'control');
   }
 
   announce(notice: ConditionNotice): void {

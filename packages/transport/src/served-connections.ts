@@ -4,6 +4,7 @@
  */
 
 import { type ErrorShape, LIMITS } from '@mendlog/core';
+import { type ClusterLabel, formatLabel } from './cluster-label.ts';
 import type { ConnectionFaults, Refusal } from './connection-faults.ts';
 import { GRANT_DEFAULT, type Grant } from './connection-limits.ts';
 import type { ConditionNotice } from './protocol.ts';
@@ -24,6 +25,8 @@ export interface ServedConnectionsOptions<Request> {
   readonly isRevoked?: (request: Request) => boolean;
   /** Whether to send each new connection a membership notice (NOTICE_ID), since its caller may have missed one. */
   readonly hasNotice?: (() => boolean) | undefined;
+  /** Returns the process's cluster, which callers compare with the one that they expect. */
+  readonly clusterLabel?: (() => ClusterLabel | undefined) | undefined;
   readonly faults: ConnectionFaults;
   /** The maximum number of client connections. */
   readonly connectionsMax?: number;
@@ -54,6 +57,7 @@ export class ServedConnections<Request> {
   readonly #peers = new Map<ServedConnection, Request>();
   readonly #tasks: readonly Task[];
   #condition: ConditionNotice = { aside: null };
+  #label: string | undefined;
 
   constructor(runtime: Runtime, options: ServedConnectionsOptions<Request>) {
     this.#runtime = runtime;
@@ -70,7 +74,10 @@ export class ServedConnections<Request> {
         .withoutBackoff()
         .unref(),
       tasksOf(runtime)
-        .every('token-check', REVOCATION_MS, () => this.#closeRevoked())
+        .every('token-check', REVOCATION_MS, () => {
+          this.#closeRevoked();
+          this.publishLabel();
+        })
         .withoutBackoff()
         .unref(),
     ];
@@ -129,7 +136,18 @@ export class ServedConnections<Request> {
 
   /** Notifies all connections that the cluster's members or their addresses have changed (NOTICE_ID). */
   notify(): void {
+    this.publishLabel();
     for (const connection of this.#all) connection.notify();
+  }
+
+  /** Returns the cluster's label for a handshake, and sends it to the clients if it has changed. */
+  publishLabel(): string | undefined {
+    const current = this.#options.clusterLabel?.();
+    const label = current && formatLabel(current);
+    if (label !== undefined && label !== this.#label)
+      for (const connection of this.#clients.keys()) connection.relabel(label);
+    this.#label = label;
+    return label;
   }
 
   /**

@@ -35,6 +35,8 @@ export interface Handshake {
   readonly protocol: string;
   /** The ID of the node that accepted the connection. Gateways send none. */
   readonly node?: string | undefined;
+  /** The formatted ClusterLabel of the process that accepted the connection, if it has one. */
+  readonly cluster?: string | undefined;
 }
 
 export interface DialEvents extends SocketEvents {

@@ -6,6 +6,7 @@ import type { LookupFunction } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
+import { CLUSTER_HEADER } from './cluster-label.ts';
 import { GRANT_HEADER, parseGrant } from './connection-limits.ts';
 import { NameLookups, type Resolution } from './name-lookups.ts';
 import { refusalOfProtocols } from './previous-release.ts';
@@ -63,6 +64,7 @@ function dial(target: SocketTarget, events: DialEvents): Pick<MessageSocket, 'te
           grant,
           protocol: socket.protocol,
           node: headers[NODE_HEADER]?.toString(),
+          cluster: headers[CLUSTER_HEADER]?.toString(),
         });
       });
   });

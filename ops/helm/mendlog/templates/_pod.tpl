@@ -154,6 +154,10 @@ such spread constraints on a machine that lacks the label of any one, but it sco
 {{- $_ = set $variables "MENDLOG_ADVERTISE" (printf "http://$(MENDLOG_ID).%s:%s" $domain $port) }}
 {{- /* Founders ignore this, since they are in the peer list. */}}
 {{- $_ = set $variables "MENDLOG_JOIN" $urls }}
+{{- if and $.Values.founded (eq (int $.Values.founders) 1) }}
+{{- $_ = unset $variables "MENDLOG_PEERS" }}
+{{- $_ = set $variables "MENDLOG_JOIN" (printf "%s,http://%s-1.%s:%s" $urls $name $domain $port) }}
+{{- end }}
 {{- end }}
 {{- if $.Values.previousSecret }}
 {{- $_ := set $variables "MENDLOG_PREVIOUS_SECRET_FILE" "/previous-secret/secret" }}

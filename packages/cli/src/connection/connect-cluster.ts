@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { readConfig } from '../common/config.ts';
@@ -21,7 +22,7 @@ export interface ClusterOptions {
 }
 
 export interface RunningCluster extends AsyncDisposable {
-  /** URL of the node or gateway that responded first. */
+  /** URL of the cluster's node or gateway that responded first. */
   readonly url: string;
   readonly health: Health;
   readonly client: Client;
@@ -65,6 +66,7 @@ export function targetOf(options: ClusterOptions): Target {
   return {
     urls,
     isNamed: given.length > 0,
+    isGuessed: given.length === 0 && config.peers === undefined,
     secretFile: config.secretFile,
     token: tokenOf(options),
   };
@@ -79,13 +81,15 @@ interface Target {
   readonly urls: readonly string[];
   /** The user gave the addresses. */
   readonly isNamed: boolean;
+  /** The addresses are default ports, which may belong to different clusters. */
+  readonly isGuessed?: boolean;
   readonly secretFile: string | undefined;
   readonly token: string | undefined;
 }
 
 /** Like connectCluster(), for addresses that are already chosen. */
 export async function connectTo(
-  { urls, isNamed, secretFile, token }: Target,
+  { urls, isNamed, isGuessed, secretFile, token }: Target,
   signal: AbortSignal,
   clientOptions: Tuning,
 ): Promise<RunningCluster> {
@@ -101,11 +105,16 @@ export async function connectTo(
           'UNAUTHORIZED',
           `refusing to send the token to ${url} without TLS: pass the secret with --secret-file, or the address with --cluster`,
         );
-  // Add the other URLs only if the user gave them: a default port may belong to another cluster, and the client
-  // discovers the peers by itself.
-  const addresses = [...new Set([url, ...(isNamed ? urls : [])])];
-  const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), ...clientOptions });
-  return { url, health, client, [Symbol.asyncDispose]: () => client.close() };
+  const nodes = [...new Set([url, ...(isGuessed ? [] : urls)])];
+  await using onFailure = new AsyncDisposableStack();
+  const client = onFailure.use(
+    createClient({ nodes, ...(isAnonymous ? {} : credentials), ...clientOptions }),
+  );
+  // The first to respond may be a node of another cluster, which has taken over a member's address.
+  const ownUrl = nodes.length > 1 ? await poolOf(client).ownUrlFor(url) : url;
+  const own = ownUrl === url ? { url, health } : await firstToRespond([ownUrl], signal);
+  onFailure.move();
+  return { ...own, client, [Symbol.asyncDispose]: () => client.close() };
 }
 
 export function localUrls(basePort: number): string[] {

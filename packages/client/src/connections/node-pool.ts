@@ -9,6 +9,7 @@ import { type ErrorCode, isDraining, MendlogError, rankedMembers, toMendlogError
 import { replacementOf } from '@mendlog/core/cluster';
 import type { Layout, NodeCalls } from '@mendlog/node';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { ExpectedCluster } from '@mendlog/transport/expected-cluster';
 import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
@@ -64,7 +65,7 @@ const RETRY_MS = 50;
 const RETIRED_MS = 10_000;
 /**
  * How long all reachable nodes may report an older membership epoch than the client knows, before the client assumes
- * that the cluster was replaced.
+ * that they were all restored from older backups.
  */
 const REPLACED_MS = 2000;
 const OTHERS_MS = 500;
@@ -98,7 +99,12 @@ export class NodePool {
   readonly #seedUrls: string[] = [];
   /** URLs of in-process nodes by ID. The cluster may know such a node by another address. */
   readonly #localUrls = new Map<string, string>();
+  /** The addresses of all seeds. */
+  readonly #given = new Set<string>();
+  readonly #cluster: ExpectedCluster;
   #layout: Layout | undefined;
+  /** Whether `#layout` is that of a cluster which has been replaced. */
+  #isLayoutForeign = false;
   /** The ID of each member, by its address. */
   #memberIds = new Map<string, string>();
   /** The connections to former members, each with the timer that closes it once its calls have had time to end. */
@@ -128,6 +134,19 @@ export class NodePool {
     this.runtime = network.runtime;
     this.#onCircuit = onCircuit;
     this.#slowLinks = new SlowLinks(this.runtime, suspectAfterMs ?? SUSPECT_AFTER_MS_DEFAULT);
+    this.#cluster = new ExpectedCluster({
+      runtime: this.runtime,
+      sightings: () =>
+        Array.from(this.#connections, ([url, { sighting }]) => ({
+          ...sighting,
+          isGiven: this.#given.has(url),
+        })),
+      onChosen: (isReplacement) => {
+        this.#isLayoutForeign ||= isReplacement;
+        for (const connection of this.#connections.values()) connection.recheckCluster();
+        for (const connection of isReplacement ? this.#open : []) void this.#refresh(connection);
+      },
+    });
     // With fewer than three replicas, no quorum is left without the node.
     this.#failover = new Failover(this.runtime, this.#slowLinks, () =>
       Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3
@@ -144,6 +163,7 @@ export class NodePool {
         );
       if (local === undefined) this.#seedUrls.push(url);
       else this.#localUrls.set(local.id, url);
+      this.#given.add(addressOf(url));
       this.#connect(url, local && (() => local.connect()));
     }
   }
@@ -273,6 +293,18 @@ export class NodePool {
   get workingUrl(): string | undefined {
     const open = this.#open;
     return (open.find((one) => this.#isPreferred(one)) ?? open.find((one) => one.isResponsive))?.url;
+  }
+
+  /**
+   * Returns a seed's URL if it leads to the client's cluster, and otherwise one that does, as far as any is known.
+   * Rejects with UNREACHABLE if the seeds lead to several clusters, and none has a majority of them.
+   */
+  async ownUrlFor(seed: string): Promise<string> {
+    await this.#cluster.untilSettled(2 * OTHERS_MS);
+    const { conflict } = this.#cluster;
+    if (conflict !== undefined) throw conflict;
+    await this.#attempts.get(addressOf(seed));
+    return this.#connections.get(addressOf(seed))?.isOpen ? seed : (this.workingUrl ?? seed);
   }
 
   /** Throws UNREACHABLE for calls that were queued before their node was bypassed, so that they move too. */
@@ -406,6 +438,7 @@ export class NodePool {
 
   close(): void {
     this.#closed = true;
+    this.#cluster.close();
     this.runtime.clearTimeout(this.#replacementTimer);
     for (const timer of this.#retired.values()) this.runtime.clearTimeout(timer);
     for (const connection of [...this.#connections.values(), ...this.#retired.keys()]) connection.close();
@@ -476,6 +509,7 @@ export class NodePool {
         timeoutMs: this.timeoutMs,
         suspectAfterMs: this.#suspectAfterMs,
         expectedNode: () => this.#memberIds.get(key),
+        expectedCluster: this.#cluster,
         onSuspicion: () => void this.#failover.review(connection),
         onProgress: () => void this.#failover.reviewLink(connection),
         onCondition: (silentPeers: readonly string[]) => void this.#conditionChanged(connection, silentPeers),
@@ -485,6 +519,7 @@ export class NodePool {
         onOpen: () => {
           resolve();
           this.#relays.set(connection, new Relay(this.runtime, connection));
+          if (this.#isLayoutForeign) void this.#refresh(connection);
           this.#watchForReplacement();
         },
         onClose: () => {
@@ -563,7 +598,7 @@ export class NodePool {
   }
 
   /**
-   * Adopts the layout of a cluster that has replaced the known one, despite its lower epoch. The former members stay
+   * Adopts the layout of a cluster that was restored to an earlier state, despite its lower epoch. The former members stay
    * connected, so that the client returns to their epoch if they were only down.
    */
   async #followReplacement(): Promise<void> {
@@ -572,8 +607,7 @@ export class NodePool {
     );
     const layout = this.#layout && replacementOf(this.#layout, layouts.flat());
     if (layout === undefined || !this.#isAheadOfAll) return;
-    this.#layout = undefined;
-    this.#memberIds.clear();
+    this.#isLayoutForeign = true;
     this.#follow(layout);
   }
 
@@ -581,7 +615,10 @@ export class NodePool {
    * Adopts a layout unless its epoch is older: connects to its members, and retires the connections to former members.
    */
   #follow(layout: Layout): void {
-    if (this.#closed || (layout.epoch ?? 0) < this.epoch) return;
+    if (this.#closed || !this.#cluster.isSettled) return;
+    if (this.#isLayoutForeign)
+      [this.#layout, this.#isLayoutForeign, this.#memberIds] = [undefined, false, new Map()];
+    if ((layout.epoch ?? 0) < this.epoch) return;
     const known = new Map(membersIn(this.#layout).map(({ id, url }) => [id, url]));
     const reached = (node: Layout['nodes'][number]) => {
       // Nodes may know a member by different addresses, so one that works is kept.
@@ -621,8 +658,13 @@ export class NodePool {
       this.expectOpen();
       const leftMs = deadline - this.runtime.now();
       if (leftMs <= 0) {
-        throw this.#noneOpen(`no node answered${refusal ? ` (${refusal.message})` : ''}`);
+        throw (
+          this.#cluster.conflict ??
+          this.#noneOpen(`no node answered${refusal ? ` (${refusal.message})` : ''}`)
+        );
       }
+      await this.#cluster.untilSettled(leftMs);
+      if (!this.#cluster.isSettled) continue;
       const open = await this.#firstOpen(leftMs);
       const layout = await open?.call.cluster.layout
         .query(undefined, { timeoutMs: leftMs })

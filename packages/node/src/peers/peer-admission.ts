@@ -68,7 +68,7 @@ export class PeerAdmission {
         `${node} is not in the peer list of ${peers.self}: add it to that list, or stop ${node}`,
       );
     if (peers.view.epoch === 0) this.#compareLayouts(request);
-    await this.#expectOnlyOne(request);
+    await this.expectOnlyOne(request);
   }
 
   #compareLayouts({ node, layout }: HeartbeatRequest): void {
@@ -82,12 +82,13 @@ export class PeerAdmission {
     this.warnOnce(`${what}: use the same settings on all nodes`);
   }
 
-  async #expectOnlyOne(request: HeartbeatRequest): Promise<void> {
+  /** Rejects with BAD_CONFIG if another process with the sender's ID is alive at its address. */
+  async expectOnlyOne(request: HeartbeatRequest): Promise<void> {
     const { peers } = this.#options;
     const { node, process } = request;
     const known = this.#processes.get(node);
     if (process === undefined || known === undefined || known === process || !peers.isAlive(node)) return;
-    const other = await this.#processAt(node);
+    const other = await peers.processAt(node, PROBE_TIMEOUT_MS);
     if (other !== undefined && other !== process) throw this.#duplicateId(request);
   }
 
@@ -97,15 +98,6 @@ export class PeerAdmission {
       `duplicate node ID ${node}: it runs at ${peers.urlOf(node)} and at ${at}, and ${peers.self} rejects the latter; ` +
       'stop one of them, or give it its own ID and data directory';
     return this.#refusal('twin', message);
-  }
-
-  async #processAt(nodeId: string): Promise<string | undefined> {
-    try {
-      const { heartbeat } = this.#options.peers.connectionTo(nodeId).call.peer;
-      return (await heartbeat.query({}, { timeoutMs: PROBE_TIMEOUT_MS })).process;
-    } catch {
-      return undefined;
-    }
   }
 
   #refusal(refused: RefusedFor, message: string): MendlogError {

@@ -9,7 +9,8 @@
  * Other traffic from the peer counts as a sign of life while a heartbeat response is due.
  *
  * Invariant: a heartbeat is sent only once the other end is known to be the expected node, so a peer whose address
- * leads to another node is never alive.
+ * leads to another node is never alive. A socket carries no other call until a heartbeat has shown that it leads to this
+ * cluster.
  *
  * Example: B restarts, so its connection closes and A marks it as down. Once B is listening, its heartbeats name it as
  * the sender. A then reconnects at once, and marks B as alive when B responds to A's own heartbeat.
@@ -60,8 +61,12 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly admit?: (heartbeat: Heartbeat) => void;
   /** Checks that a response with a new epoch comes from this cluster. Throws to refuse the peer. */
   readonly admitEpoch?: (heartbeat: Heartbeat, membership: Membership) => void;
-  /** Called with each heartbeat response, even one from another epoch. */
-  readonly onResponse?: (heartbeat: Heartbeat) => void;
+  /** Checks each heartbeat response before it has any effect, even one from another epoch. Rejects to refuse the peer. */
+  readonly onResponse?: (heartbeat: Heartbeat) => Promise<void>;
+  /** Called when a connection has closed, or an attempt to open it has failed. */
+  readonly onClosed?: (nodeId: string) => void;
+  /** Returns the error for a response from another cluster, and undefined for any other. */
+  readonly strangerErrorOf?: (heartbeat: Heartbeat) => MendlogError | undefined;
 }
 
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
@@ -78,6 +83,8 @@ const LINGER_MS = 10_000;
 const HEARTBEAT_WAIT_MS = 30_000;
 /** How often an unreachable peer must advertise its usual address before that replaces the configured one. */
 const STRAY_BEATS_MAX = 8;
+/** After this many heartbeats that may have met another cluster, the address is dialled again: a name may be stale. */
+const FOREIGN_BEATS_MAX = 8;
 
 /** Receives a heartbeat response. `sentMs` is when the request was sent, on the monotonic clock. */
 type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, sentMs: number) => void;
@@ -93,6 +100,8 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   isDue: boolean;
   /** How often the peer has advertised its usual address while it was unreachable at the configured one. */
   strayBeats: number;
+  /** The heartbeats on the open socket that were refused because the clusters differ, or may. */
+  foreignBeats: number;
   /** Resolves when the first connection attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
   readonly endFirstAttempt: () => void;
@@ -104,7 +113,9 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** Whether the peer has sent this node a heartbeat, and so sees it as alive. */
   hasCalled: boolean;
   alive: boolean;
-  /** The error with which the peer rejects this node. */
+  /** Whether the peer has been alive on the open socket, and has not been refused since. */
+  isAdmitted: boolean;
+  /** The error with which the peer or this node rejects the other. */
   refusal: MendlogError | undefined;
   /** Why the peer gave up its last start, if it has not been alive since. */
   failedStart?: string | undefined;
@@ -281,6 +292,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.view.setUrl(nodeId, url);
   }
 
+  /** Asks which process has a peer's address and ID, even if the peer is not alive. Undefined if none responds. */
+  async processAt(nodeId: string, timeoutMs: number): Promise<string | undefined> {
+    const peer = this.#peers.get(nodeId);
+    peer?.connection.connectNow();
+    const heartbeat = peer && (await this.#probe(peer, timeoutMs));
+    return heartbeat?.node === nodeId ? heartbeat.process : undefined;
+  }
+
   /** Whether a peer has sent this process a heartbeat. */
   hasCalled(nodeId: string): boolean {
     return this.#peers.get(nodeId)?.hasCalled ?? false;
@@ -297,16 +316,18 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return [...this.#peers.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
-  /** Says how to upgrade a node whose release is too old to be a peer. Undefined for any other node. */
-  upgradeAdviceFor(nodeId: string): string | undefined {
-    const refusal = this.#peers.get(nodeId)?.connection.refusal;
-    return refusal?.details.refused === 'release' ? refusal.message : undefined;
+  /** Says why this node and the process at a peer's address do not accept each other. Undefined if they do. */
+  refusalOf(nodeId: string): string | undefined {
+    const { refusal, connection, failedStart } = this.#peers.get(nodeId) ?? {};
+    const { code, details, message } = connection?.refusal ?? {};
+    const isLasting = code === 'UNAUTHORIZED' || details?.refused === 'release';
+    return refusal?.message ?? (isLasting ? message : failedStart);
   }
 
-  /** Says, by peer, why it and this node do not accept each other. Undefined if there is no such peer. */
+  /** The results of refusalOf(), by peer. Undefined if there are none. */
   get refusalReasons(): Record<string, string> | undefined {
-    const reasons = [...this.#peers.values()].flatMap(({ id, refusal, failedStart }) => {
-      const reason = refusal?.message ?? failedStart;
+    const reasons = [...this.#peers.values()].flatMap(({ id }) => {
+      const reason = this.refusalOf(id);
       return reason === undefined ? [] : [[id, reason] as const];
     });
     return reasons.length > 0 ? Object.fromEntries(reasons) : undefined;
@@ -382,6 +403,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           suspectAfterMs: this.#timeouts.suspectAfterMs,
           isAlwaysWatched: true,
           expectedNode: () => id,
+          mayCall: (path) => peer.isAdmitted || path === 'peer.heartbeat',
           onSuspicion: () => this.fitness.update(),
           onCondition: () => {
             this.fitness.update();
@@ -395,8 +417,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           },
           onClose: () => {
             endFirstAttempt();
-            peer.refusal = undefined;
+            // A stranger is remembered until the next attempt, so that health keeps naming it.
+            if (peer.foreignBeats < FOREIGN_BEATS_MAX) {
+              peer.refusal = undefined;
+              if (this.#peers.get(id) === peer) this.#options.onClosed?.(id);
+            }
+            peer.foreignBeats = 0;
             peer.epoch = undefined;
+            peer.isAdmitted = false;
             this.#setAlive(peer, false);
             const { refusal, failure } = peer.connection;
             if (refusal !== undefined) this.#warnOnce(peer, warningOf(refusal));
@@ -410,12 +438,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       epoch: undefined,
       isDue: false,
       strayBeats: 0,
+      foreignBeats: 0,
       detector: new FailureDetector(this.#timeouts),
       beating: false,
       arrivals: 0,
       hasTraffic: false,
       hasCalled: false,
       alive: false,
+      isAdmitted: false,
       refusal: undefined,
       lastWarning: '',
     };
@@ -452,7 +482,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       const to = peer.connection.node;
       // @mutation addressee-unchecked
       if (to !== peer.id) {
-        this.#warnOnce(peer, `the address of a peer leads to ${this.#describe(to)}`);
+        const why = `the address of a peer leads to ${this.#describe(to)}`;
+        this.#refused(peer, new MendlogError('BAD_CONFIG', why));
         return;
       }
       const handshake = this.#options.greeting?.(peer.id);
@@ -470,7 +501,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       });
       peer.refusal = undefined;
       if (heartbeat.node !== peer.id) return;
-      this.#options.onResponse?.(heartbeat);
+      if (this.#options.onResponse !== undefined) await this.#options.onResponse(heartbeat);
       if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
       this.#options.admit?.(heartbeat);
       this.erasers.record(heartbeat);
@@ -481,10 +512,13 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     } catch (error) {
       // Rejections must be logged. Timeouts are handled by deadAfterMs.
       const refusal = toMendlogError(error);
-      const { code, message } = refusal;
+      const { code, message, details } = refusal;
       if (code === 'UNAUTHORIZED') this.#warnOnce(peer, SECRETS_DIFFER);
-      else if (code === 'BAD_CONFIG') this.#refused(peer, refusal);
+      else if (details.refused === 'twin') await this.#refusedAsDuplicate(peer, refusal);
+      else if (code === 'BAD_CONFIG' || details.refused === 'cluster') this.#refused(peer, refusal);
       else this.#options.log.debug('a heartbeat failed', { peer: peer.id, code, message });
+      const mayBeForeign = peer.refusal?.details.refused === 'cluster' || code === 'UNAVAILABLE';
+      if (mayBeForeign && ++peer.foreignBeats === FOREIGN_BEATS_MAX) peer.connection.reset();
     } finally {
       peer.beating = false;
       if (peer.isDue && peer.connection.isOpen)
@@ -520,8 +554,20 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return true;
   }
 
+  /** A report of a duplicate ID takes all peers down, so it counts only from a node of this cluster. */
+  async #refusedAsDuplicate(peer: Peer, refusal: MendlogError): Promise<void> {
+    const heartbeat = await this.#probe(peer, this.#timeouts.deadAfterMs);
+    if (heartbeat !== undefined) this.#refused(peer, this.#options.strangerErrorOf?.(heartbeat) ?? refusal);
+  }
+
+  /** Sends a heartbeat that has no effect. Resolves to undefined if it fails. */
+  async #probe({ connection }: Peer, timeoutMs: number): Promise<Heartbeat | undefined> {
+    return await connection.call.peer.heartbeat.query({}, { timeoutMs }).catch(() => undefined);
+  }
+
   #refused(peer: Peer, refusal: MendlogError): void {
     peer.refusal = refusal;
+    peer.isAdmitted = false;
     this.#warnOnce(peer, refusal.message);
     for (const other of this.#hasDuplicateId ? this.#peers.values() : [peer]) this.#setAlive(other, false);
   }
@@ -533,7 +579,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   #setAlive(peer: Peer, alive: boolean): void {
-    if (alive) Object.assign(peer, { lastWarning: '', strayBeats: 0, failedStart: undefined });
+    if (alive)
+      Object.assign(peer, {
+        isAdmitted: true,
+        lastWarning: '',
+        strayBeats: 0,
+        foreignBeats: 0,
+        failedStart: undefined,
+      });
     if (peer.alive === alive) return;
     peer.alive = alive;
     this.#options.log.info(alive ? 'peer is up' : 'peer is down', { peer: peer.id });

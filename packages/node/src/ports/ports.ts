@@ -4,6 +4,7 @@ import type { DigestKernel, Lineage, NodeNotes, Store } from '@mendlog/core';
 import type { LossStorage } from '@mendlog/core/repair';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../common/log.ts';
+import type { Heartbeat } from '../protocol/heartbeat-messages.ts';
 import type { ReplicationMetrics } from './metrics.ts';
 import type { ReplicationObserver } from './observer.ts';
 
@@ -14,6 +15,8 @@ export interface StoragePorts {
   readonly lineage: Lineage;
   /** Persists reports of lost data. */
   readonly lossStorage: LossStorage;
+  /** The members of a cluster that responded at the URLs in `join`, if the store knew no membership when it opened. */
+  readonly seedMembers?: readonly Heartbeat[] | undefined;
   /** Where the records are, for error messages. */
   readonly place: string;
 }

@@ -7,7 +7,7 @@ import type { PeerCalls } from '../peers/peers.ts';
 import { findLost } from '../quorum/find-lost.ts';
 import { loadFrames } from '../quorum/load-frames.ts';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.ts';
-import type { ReplicationContext } from './assembly/config.ts';
+import { type ReplicationContext, waitsToBeAdded } from './assembly/config.ts';
 import { type MoveParts, startMoveParts } from './assembly/move-parts.ts';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.ts';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.ts';
@@ -38,7 +38,7 @@ export async function startReplica<Calls extends PeerCalls>(
 ): Promise<Replica<Calls>> {
   const { membership, isRemoved } = context.notes.membership() ?? {};
   if (isRemoved) throw removedError(context.self);
-  if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
+  if (membership === undefined && !waitsToBeAdded(context)) await checkLayout(context, context.layout);
   const cluster = { ...context, ...startClusterParts<Calls>(context) };
   const repair = { ...cluster, ...startRepairParts(cluster) };
   const serving = { ...repair, ...startServingParts(repair) };

@@ -58,8 +58,8 @@ const REPLICA_SETTINGS = {
     meaning: 'time without a completed flush after which a node steps aside',
   }),
   /**
-   * URLs of members of a running cluster. A node with an empty directory waits until it is added to that cluster.
-   * Ignored once it is a member, and if `peers` lists it.
+   * URLs of members of a running cluster. A node with an empty directory waits until it is added to that cluster,
+   * and never founds one. A single node needs it before it can grow. Ignored once it is a member, and if `peers` lists it.
    */
   join: setting(z.union([HttpUrl, z.array(HttpUrl).min(1).max(100)]).optional(), {
     form: 'list',

@@ -33,7 +33,7 @@ export const matcher = loadMatcher();
 
 /** The hooks through which the invariant checks observe a node. */
 export interface NodeObserver extends StoreObserver {
-  decisionsOf(machine: Machine): ReplicationObserver;
+  decisionsOf(machine: Machine): ReplicationObserver | undefined;
   /** Called with a node's request handlers before it starts to serve. The observer may wrap them in place. */
   serving(machine: Machine, handlers: NodeHandlers): void;
 }
@@ -47,6 +47,8 @@ export interface MachineOptions {
   readonly world: World;
   readonly network: Network;
   readonly node: NodeOptions;
+  /** The machine's name in the network. Defaults to the node's ID. */
+  readonly host?: string;
   /** The maximum number of calls in flight on one connection. */
   readonly callsMax: number;
   readonly hasBlockStore: boolean | undefined;
@@ -75,10 +77,13 @@ export class Machine {
   blockStore: BlockStore | undefined;
   /** While true, `start` does nothing, so the end of a fault cannot restart the node. */
   isHeldDown = false;
+  /** The options of the next start. */
+  nodeOptions: NodeOptions;
   readonly #options: MachineOptions;
 
   constructor(options: MachineOptions) {
-    this.id = options.node.id;
+    this.id = options.host ?? options.node.id;
+    this.nodeOptions = options.node;
     this.disk = new Disk(options.world);
     this.#options = options;
   }
@@ -92,7 +97,7 @@ export class Machine {
    * failure to start is a violation, unless the node has been removed.
    */
   start(onFailure?: (error: unknown) => void): Promise<void> {
-    const { world, network, node, callsMax } = this.#options;
+    const { world, network, callsMax } = this.#options;
     if (this.process !== undefined || this.isHeldDown) return Promise.resolve();
     const { disk, observer } = this;
     if (observer === undefined) throw new TypeError('a machine needs an observer before it starts');
@@ -119,7 +124,7 @@ export class Machine {
         ),
     };
     const starting = startNode(
-      { ...node, log: this.#log() },
+      { ...this.nodeOptions, log: this.#log() },
       {
         ...network.portsOf(process),
         isStrict: true,

@@ -39,6 +39,7 @@ export function createServer(
     ...limits,
     faults,
     hasNotice: options.hasNotice,
+    clusterLabel: options.clusterLabel,
   });
   const draining = new Set<ConnectionKind>();
   const listener: Listener = {
@@ -57,8 +58,9 @@ export function createServer(
         const code = refusal?.status.startsWith('401') ? 'UNAUTHORIZED' : 'UNREACHABLE';
         if (refusal !== undefined) return respond(new MendlogError(code, refusal.why));
         const protocol = latestCommon(protocols, guard.isPeer(request) ? PEER_PROTOCOLS : PROTOCOLS) ?? '';
+        const cluster = served.publishLabel();
         socket.events = served.accept(request, socket, { protocol });
-        respond({ grant: served.grant, protocol, node: options.nodeId });
+        respond({ grant: served.grant, protocol, node: options.nodeId, cluster });
       });
     },
   };

@@ -23,7 +23,7 @@ export const DATA_LOSS_FAULTS = ['disk lost', 'restore', 'rollback', 'corrupt me
 
 export const FAULT_KINDS = [...TRANSIENT_FAULTS, ...DATA_LOSS_FAULTS, 'corrupt records'] as const;
 
-/** The faults that leave sockets open but useless. Only the `reconnection` simulation has them. */
-export const SOCKET_FAULTS = ['connections half open', 'wrong address'] as const;
+/** The faults that leave sockets open but useless, or harmful. Only the `reconnection` simulation has them. */
+export const SOCKET_FAULTS = ['connections half open', 'wrong address', 'stranger'] as const;
 
 export type FaultKind = (typeof FAULT_KINDS | typeof SOCKET_FAULTS)[number];

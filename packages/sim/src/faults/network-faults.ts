@@ -3,6 +3,7 @@ import type { Link } from '../world/network.ts';
 import { type LinkShape, MBIT_BYTES } from '../world/wire.ts';
 import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween } from './fault.ts';
 import type { NETWORK_FAULTS, SOCKET_FAULTS } from './fault-kinds.ts';
+import { stranger } from './stranger.ts';
 
 export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS)[number], Fault> = {
   partition: (context) => cut(context, linksBetween(...sidesOf(context))),
@@ -66,6 +67,8 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
       return network.redirect(connections, context.random.of(others));
     });
   },
+
+  stranger,
 
   'late messages'(context) {
     const { network } = context.cluster;

@@ -70,6 +70,20 @@ export const PROGRESS_MUTATIONS: readonly Mutation[] = [
     invariants: ['I28'],
   },
   {
+    name: 'stranger-trusted',
+    breaks: "a client writes to another cluster's node that has a member's address",
+    change: { condition: 'true' },
+    simulation: 'reconnection',
+    invariants: ['I17'],
+  },
+  {
+    name: 'stranger-believed',
+    breaks: 'a node believes the heartbeats of another cluster whose member had its address',
+    change: { condition: 'true' },
+    simulation: 'reconnection',
+    invariants: ['I17'],
+  },
+  {
     name: 'silent-socket-kept',
     breaks: 'a client keeps a socket that has gone silent',
     change: { condition: 'false' },

@@ -15,6 +15,10 @@ import {
 export const MEMBERSHIP_SCRIPTS: Scripts = {
   async 'two new replicas do not outvote the only old one'(world) {
     const s = await startFounders(world, 'cab', 1);
+    const first = s.machine('c');
+    await first.shutDown();
+    first.nodeOptions = { ...first.nodeOptions, peers: undefined, join: s.machine('a').nodeOptions.join };
+    await s.start('c', 1000);
     const endJointPhase = await enterJointPhase(s, { add: ['a', 'b'], replicationFactor: 3 });
     s.refuse('c', 'peer.store', 'peer.propose');
     await s.client('a').put('key');

@@ -29,6 +29,8 @@ export interface NodeFacts {
   readonly storeId: string;
   /** The node's consistency level for calls that name none. */
   readonly consistency: ConsistencyLevel;
+  /** Whether the node would found a cluster on an empty disk: it has neither peers nor `join`. */
+  readonly foundsAlone?: boolean | undefined;
   /** Why the node cannot take part in a move, worded to follow its ID, such as "is still recovering". */
   readonly obstacle?: string | undefined;
 }
@@ -69,6 +71,8 @@ export function planMove(
   const to = { members, replicationFactor };
   if (hasSamePlacement(to, roster)) throw new MendlogError('BAD_REQUEST', 'this would change nothing');
   checkSize(to, roster);
+  const lone = members.length > roster.members.length && members.find(({ id }) => usable(id).foundsAlone);
+  if (lone) throw wouldFoundAgain(lone.id, members);
   for (const { id } of members)
     checkLevel(`the default level of ${id}`, usable(id).consistency, factorIn(to));
   checkCopies('a partition', factorIn(roster), gone);
@@ -194,6 +198,15 @@ function notWaiting(id: string, waiting: readonly string[]): MendlogError {
   return new MendlogError(
     'NOT_FOUND',
     `${id} is not waiting to be added: start it with --join and the URL of a member${waiting.length === 0 ? '' : `; waiting: ${waiting.join(', ')}`}`,
+  );
+}
+
+function wouldFoundAgain(id: string, members: readonly Member[]): MendlogError {
+  const other = members.find((member) => member.id !== id)?.url;
+  return new MendlogError(
+    'BAD_REQUEST',
+    `${id} would found a second cluster if it lost its disk: restart it with --join ${other} (createNode: join) and ` +
+      'without peers, then repeat the change',
   );
 }
 

@@ -15,6 +15,7 @@ import { drainingError, LIMITS, MendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { createBinaryAdapter } from '@mendlog/transport/adapter';
+import type { ClusterLabel } from '@mendlog/transport/cluster-label';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { ConditionNotice } from '@mendlog/transport/protocol';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -76,6 +77,8 @@ export interface RouterOptions extends RequestGuardOptions {
    * Whether the cluster's membership has ever changed. If so, each new binary connection gets a change notification.
    */
   readonly hasNotice?: () => boolean;
+  /** Returns the process's cluster, which callers compare with the one that they expect. */
+  readonly clusterLabel?: () => ClusterLabel | undefined;
   /** The ID that a node gives in the handshake of binary connections. A gateway has none. */
   readonly nodeId?: string;
 }
@@ -98,7 +101,7 @@ const TRPC_RESPONSE_COPIES = 2;
 
 export function createRequestRouter(
   api: Api,
-  { runtime, gate, sites, log, readiness, nodeId, hasNotice, ...rest }: RouterOptions,
+  { runtime, gate, sites, log, readiness, nodeId, hasNotice, clusterLabel, ...rest }: RouterOptions,
 ): RequestRouter {
   const guard = new RequestGuard(rest, runtime);
   const server = { clock: runtime, gate, log };
@@ -190,6 +193,7 @@ export function createRequestRouter(
     runtime,
     nodeId,
     hasNotice,
+    clusterLabel,
     ...binaryEndpoint(
       api.declarations,
       guard,

@@ -57,7 +57,7 @@ import { authorizedHandlers, gatewayHandlers } from '../all-handlers.ts';
 import { checkSection, HTTP_TIMEOUTS, type OptionRule } from '../config/check-node-options.ts';
 import { binaryCalls as extensionBinaryCalls, recordsWithIngest } from '../extensions.ts';
 import { chooseGatewaySecrets } from '../startup/choose-secret.ts';
-import { followReplacement } from './follow-replacement.ts';
+import { GatewayCluster } from './gateway-cluster.ts';
 import { gatewayRecords } from './gateway-records.ts';
 
 /** The options of `createGateway()`. */
@@ -139,6 +139,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const credentials = credentialsOf(kernel, accepted, secrets.meant);
   const [key, ...older] = credentials.keys;
   const otherKeys = [...older, ...others.map((other) => connectionKey(kernel, other))];
+  const cluster = new GatewayCluster({ runtime, view, log, nodes });
   const peers = new Peers<NodeCalls>({
     ...systemNetwork,
     runtime,
@@ -151,7 +152,8 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     log,
     suspectAfterMs,
     deadAfterMs,
-    onResponse: followReplacement(runtime, view, log),
+    onResponse: (heartbeat) => cluster.admit(heartbeat),
+    onClosed: (nodeId) => cluster.onClosed(nodeId),
   });
   const clocks = new Clocks({ runtime, peers, view, log });
   warnOfOtherLayouts(peers, layout, log);
@@ -208,6 +210,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     gate: new AdmissionControl({}),
     ...credentials.server,
     hasNotice: () => view.epoch > 0,
+    clusterLabel: () => cluster.label,
     plaintext: options.plaintext,
     sites,
     proxies,
@@ -228,6 +231,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const stop = async () => {
     await server.close();
     await clocks.close();
+    cluster.close();
     peers.close();
     tasksOf(runtime).close();
   };

@@ -3,6 +3,7 @@
 import { RELEASE_VERSION } from '@mendlog/core';
 import { type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
 import type { Matcher } from '@mendlog/query';
+import { labelOf } from '@mendlog/transport/cluster-label';
 import { isLoopback } from '@mendlog/transport/psk';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { ClusterAccess, ownAccessMode } from '../../api/access/access-mode.ts';
@@ -93,7 +94,7 @@ export async function startNode<Server extends NodeServer>(
     }),
   });
 
-  const { records, tokens, tokenSync, appendKeys, view } = replica;
+  const { records, tokens, tokenSync, appendKeys, view, lineage } = replica;
   const { fitness } = replica.peers;
   const clusterAccess = new ClusterAccess(options, replica);
   const isOpen = (): boolean => clusterAccess.mode === 'open' && !isLoopback(listen.host);
@@ -189,6 +190,12 @@ export async function startNode<Server extends NodeServer>(
     log,
     timeouts: options.httpTimeouts,
     hasNotice: () => view.epoch > 0,
+    clusterLabel: () =>
+      labelOf(lineage.cluster?.founders, {
+        isInSync: replica.recovery.isInSync,
+        size: replica.peers.voters.length,
+        epoch: view.epoch,
+      }),
     nodeId: replica.self,
   });
   const notify = (): void => server.notify();

@@ -20,7 +20,7 @@ import type { Log } from '../../common/log.ts';
 import type { StoragePorts } from '../../ports/ports.ts';
 import type { NodeOptions } from '../config/node-options.ts';
 import { type ChosenSecrets, chooseSecrets, correctGuess } from '../startup/choose-secret.ts';
-import { expectSameCluster } from '../startup/cluster-probe.ts';
+import { expectSameCluster, membersAt } from '../startup/cluster-probe.ts';
 import { StartupWait } from '../startup/startup-wait.ts';
 import { migrationNotices } from './migration-notices.ts';
 
@@ -71,7 +71,9 @@ export async function openNodeStore(options: NodeOptions, context: StorageContex
   else throw new MendlogError('BAD_CONFIG', 'no storage is configured: set dataDir or store');
   // Wait before replication starts, so that peers do not hear from a node that they cannot reach.
   await wait.forPort();
-  return opened;
+  const seeds = opened.notes.membership()?.membership === undefined ? context.seeds : [];
+  const key = connectionKey(context.kernel, opened.secrets.accepted[0]);
+  return { ...opened, seedMembers: await membersAt(seeds, key, options.id) };
 }
 
 async function storeInFolder(

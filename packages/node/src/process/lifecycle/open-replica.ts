@@ -28,7 +28,7 @@ export interface ReplicaPorts extends NetworkPorts {
   readonly hostname: string;
   readonly kernel: DigestKernel;
   readonly threadPool?: ThreadPool;
-  readonly observer?: ReplicationObserver;
+  readonly observer?: ReplicationObserver | undefined;
   openStorage(context: StorageContext): Promise<NodeStore>;
   readonly openSideFile?: OpenSideFile | undefined;
   /** Opens the healing history. If omitted, the node keeps none. */

@@ -2,6 +2,7 @@ import { majorityOf } from '@mendlog/core/quorum';
 import { clusterRelation } from '@mendlog/core/repair';
 import { readMeta, type StoreMeta } from '@mendlog/storage/data-dir';
 import type { ConnectionKey } from '@mendlog/transport/connection';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
 import { clusterMismatch, storeHash } from '../../repair/recovery/cluster-guard.ts';
 import { probeNode } from './probe-node.ts';
 
@@ -40,6 +41,18 @@ export async function expectSameCluster(
   const failedStart = { node: meta.nodeId, reason: refusal.message };
   await Promise.all(peerUrls.map((url) => probeNode(url, key, { timeoutMs: PROBE_MS, failedStart })));
   throw refusal;
+}
+
+/** Returns the responses of those nodes at `urls` that are members of a cluster, except for the node `self`. */
+export async function membersAt(
+  urls: readonly string[],
+  key: ConnectionKey,
+  self: string,
+): Promise<Heartbeat[]> {
+  const probes = await Promise.all(urls.map((url) => probeNode(url, key, { timeoutMs: PROBE_MS })));
+  return probes
+    .flatMap(({ heartbeat }) => heartbeat ?? [])
+    .filter(({ node, membership }) => node !== self && !membership?.isOutside);
 }
 
 function metaIfAny(dataDir: string): StoreMeta | undefined {

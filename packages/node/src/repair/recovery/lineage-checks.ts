@@ -3,8 +3,11 @@
 import type { Heartbeat, HeartbeatRequest, LineageFields } from '../../protocol/heartbeat-messages.ts';
 import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.ts';
 import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.ts';
+import { StrangerGuard, type StrangerGuardOptions } from './stranger-guard.ts';
 
-interface LineageChecksOptions extends Omit<ClusterGuardOptions, 'recover'> {
+interface LineageChecksOptions
+  extends Omit<ClusterGuardOptions, 'recover' | 'peers'>,
+    Omit<StrangerGuardOptions, 'cluster'> {
   /** Called when the store has taken a new ID, and so must recover. */
   readonly onRenewed: () => void;
 }
@@ -18,6 +21,7 @@ export class LineageChecks {
   /** The loss recorder. It starts later, so this is undefined until then. */
   witness: LossWitness | undefined;
   readonly cluster: ClusterGuard;
+  readonly strangers: StrangerGuard;
   readonly rollback: RollbackDetector;
 
   constructor(options: LineageChecksOptions) {
@@ -33,6 +37,7 @@ export class LineageChecks {
       onRenewed();
     };
     this.cluster = new ClusterGuard({ ...options, recover });
+    this.strangers = new StrangerGuard({ ...options, cluster: this.cluster });
     this.rollback = new RollbackDetector({
       ...options,
       recover,

@@ -22,7 +22,7 @@ import { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import { LineageChecks } from '../../repair/recovery/lineage-checks.ts';
 import { RejoinGuard } from '../../repair/recovery/rejoin-guard.ts';
 import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.ts';
-import type { ReplicationContext } from './config.ts';
+import { type ReplicationContext, waitsToBeAdded } from './config.ts';
 
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   /**
@@ -64,7 +64,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     ...context,
     replicationFactor: layout.replicationFactor,
     stored: notes.membership(),
-    joins: context.seeds.length > 0,
+    joins: waitsToBeAdded(context),
     hasRecords: () => store.partitions().some(({ records }) => records > 0),
   });
   const storedMembership = new StoredMembership({
@@ -97,6 +97,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       ...lineageChecks.fieldsFor(nodeId),
     }),
     admit: (heartbeat) => lineageChecks.onResponse(heartbeat),
+    strangerErrorOf: (heartbeat) => lineageChecks.strangers.errorOf(heartbeat),
     admitEpoch(heartbeat, membership) {
       lineageChecks.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);
@@ -107,6 +108,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     peers,
     incarnation,
     isInSync,
+    view,
     isUnused: () => catalog.size === 0 && load.isIdle(),
     onRenewed() {
       recovery.restart();

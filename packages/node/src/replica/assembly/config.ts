@@ -19,10 +19,27 @@ export interface ReplicationConfig extends RequestSettings {
   /** Whether nodes on other machines can reach this one. */
   readonly isOnNetwork: boolean;
   readonly layout: ClusterLayout;
-  /** The URLs to which a node that waits to be added announces itself. Empty for any other node. */
+  /** The URLs in `join`. A node that has any never founds a cluster, and announces itself there while it waits. */
   readonly seeds: readonly string[];
   readonly zone: string | undefined;
   readonly settings: NodeSettings;
+}
+
+/**
+ * Whether the node waits to be added, unless it has stored its membership. With `join`, only a single node that has
+ * founded a cluster before does not: it is about to add the nodes in `join`, provided that they are in no cluster yet.
+ */
+export function waitsToBeAdded({
+  self,
+  nodes,
+  seeds,
+  seedMembers = [],
+  store,
+  notes,
+}: ReplicationContext): boolean {
+  if (seeds.length === 0) return false;
+  const hasFounded = store.voteNote()?.storeId === store.storeId && notes.layout()?.nodes.join() === self;
+  return !hasFounded || nodes.size > 1 || seedMembers.length > 0;
 }
 
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {

@@ -61,6 +61,7 @@ export function startMoveParts(
       ? 'has data of its own: move its data directory aside, start it with an empty one, and export what you need from the old one'
       : undefined;
   };
+  const foundsAlone = seeds.length === 0 && parts.nodes.size === 1;
   const ownFacts = (): NodeFacts => {
     const { zone, consistency } = parts;
     return {
@@ -69,6 +70,7 @@ export function startMoveParts(
       zone,
       storeId: store.storeId,
       consistency,
+      foundsAlone,
       obstacle: obstacleOf(),
     };
   };
@@ -110,7 +112,7 @@ export function startMoveParts(
     await announcements?.close();
   };
   const warnWithoutSeeds = (): void => {
-    if (view.isServing && peers.nodeIds.length > 1 && seeds.length === 0 && parts.nodes.size === 1)
+    if (view.isServing && peers.nodeIds.length > 1 && foundsAlone)
       log.warn(
         'add --join with the URL of another member to the options of this node, to find the cluster after a disk loss',
       );

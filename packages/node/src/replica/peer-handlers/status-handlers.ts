@@ -58,7 +58,13 @@ export function statusHandlers(
         throw new MendlogError('UNREACHABLE', `a heartbeat for ${to} has reached ${nodeId}`);
       if (failedStart !== undefined) peers.noteFailedStart(failedStart);
       const { epoch = 0, state, url } = membership ?? {};
-      if (sender !== undefined) follow(sender, state);
+      if (sender !== undefined) {
+        await lineageChecks.strangers.expectOwn(sender, state);
+        // An empty node would take this cluster for its own, in whatever epoch it is.
+        if (sender.cluster?.identity === undefined && epoch !== view.epoch)
+          await admission.expectOnlyOne(sender);
+        follow(sender, state);
+      }
       // A sender in another epoch may have been removed. It learns that from the response.
       const isPeer = () => epoch === view.epoch && view.standing === 'member';
       if (sender !== undefined && isPeer()) await admission.expectPeer(sender);

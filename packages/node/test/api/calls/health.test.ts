@@ -18,7 +18,7 @@ const seen = async (own: NodeTotals, others: readonly ('down' | 'silent')[]) =>
       voters: ['n1', ...others.map((_, i) => `n${i + 2}`)],
       view: staticView(),
       urlOf: (id) => `http://${id}`,
-      upgradeAdviceFor: () => undefined,
+      refusalOf: () => undefined,
       isAlive: (id) => id === 'n1' || others[Number(id.slice(1)) - 2] === 'silent',
       fitness: idleFitness(),
       connectionTo: () => {

@@ -59,6 +59,7 @@ describe('membership', { timeout: 180_000 }, () => {
     async ({ suffix }) => {
       await using cluster = BareCluster.empty();
       const first = await cluster.start('a');
+      await cluster.restartToGrow('a');
       const client = cluster.client('a');
       await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { a: first.url } });
       await fill(client, 'value', suffix);
@@ -229,6 +230,7 @@ describe('membership', { timeout: 180_000 }, () => {
   test('a throttled change blocks a second change, and can be aborted', async () => {
     await using cluster = BareCluster.empty();
     await cluster.start('a');
+    await cluster.restartToGrow('a');
     const client = cluster.client('a');
     for (let i = 0; i < 8; i++) await fill(client, `${i}`.repeat(10_000));
     await Promise.all(PARTITIONS.map((name) => client.partition(name).append('x'.repeat(500_000))));
@@ -297,6 +299,7 @@ describe('membership', { timeout: 180_000 }, () => {
       /it has a different cluster secret/,
     );
     await cluster.start('b', { secret, access: 'open' });
+    await cluster.restartToGrow('a', { secret, access: 'open' });
     const dryRun = { add: ['b'], dryRun: true };
     await expect(cluster.client('a', { secret }).cluster.change(dryRun)).rejects.toThrow(/plan\(\)/);
     await expect(cluster.client('a').cluster.change({ add: ['b'] })).rejects.toThrow(/secret/);
@@ -315,6 +318,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await fill(cluster.client('a'), 'old');
     await first.backup(cluster.dataDirOf('backup'));
     for (const id of ['b', 'c']) await cluster.start(id);
+    await cluster.restartToGrow('a');
     await cluster.client('a').cluster.change({ add: ['b', 'c'] });
     await fill(cluster.client('b'));
     await cluster.stop('a');

@@ -51,6 +51,7 @@ test('rejoin: a first node that was rolled back keeps the writes that it accepte
   await settings().put('colour', 'red');
   await snapshot(cluster, 'a');
   for (const id of ['b', 'c']) await cluster.start(id);
+  await cluster.restartToGrow('a');
   await cluster.client('a').cluster.change({ add: ['b', 'c'] });
   for (const colour of ['green', 'blue']) await settings().put('colour', colour, { consistency: 'ALL' });
   await cluster.stopAll();

@@ -30,15 +30,7 @@ const PROBLEMS = [
 
 type HealthPeers = Pick<
   Peers,
-  | 'self'
-  | 'nodeIds'
-  | 'urlOf'
-  | 'isAlive'
-  | 'connectionTo'
-  | 'voters'
-  | 'view'
-  | 'fitness'
-  | 'upgradeAdviceFor'
+  'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo' | 'voters' | 'view' | 'fitness' | 'refusalOf'
 >;
 
 export interface HealthSources {
@@ -69,8 +61,8 @@ export async function healthOf({
   const reports = await Promise.all(
     nodeIds.map(async (id): Promise<NodeHealth> => {
       const url = peers.urlOf(id);
-      const upgradeAdvice = peers.upgradeAdviceFor(id);
-      if (!peers.isAlive(id)) return { id, url, status: 'DOWN', ...(upgradeAdvice && { upgradeAdvice }) };
+      const refusal = peers.refusalOf(id);
+      if (!peers.isAlive(id)) return { id, url, status: 'DOWN', ...(refusal && { refusal }) };
       const totals =
         id === peers.self && ownTotals !== undefined ? ownTotalsOf(ownTotals) : await totalsOf(peers, id);
       const clockAheadMs = clocks.aheadMs(id);
@@ -124,10 +116,10 @@ export async function healthOf({
 function withRefusals(nodes: readonly NodeHealth[]): NodeHealth[] {
   const reasons = nodes.flatMap(({ refusalReasons = {} }) => Object.entries(refusalReasons));
   const refusals = new Map<string, string | undefined>();
-  for (const { id, status, upgradeAdvice } of nodes) {
+  for (const { id, status, refusal } of nodes) {
     const own = reasons.filter(([peer]) => peer === id);
-    if (!upgradeAdvice && own.length >= (status === 'DOWN' ? 1 : majorityOf(nodes.length)))
-      refusals.set(id, own[0]?.[1]);
+    if (refusal !== undefined || own.length >= (status === 'DOWN' ? 1 : majorityOf(nodes.length)))
+      refusals.set(id, own[0]?.[1] ?? refusal);
   }
   return nodes.map(({ links: all = [], ...node }) => {
     const [refusal, links] = [refusals.get(node.id), all.filter(({ to }) => !refusals.has(to))];

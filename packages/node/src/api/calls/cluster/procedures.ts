@@ -44,9 +44,7 @@ const HealthReport = z.object({
       links: z.array(z.object({ to: NodeId, state: z.enum(LINK_STATES), latencyMs: z.int() })).optional(),
       /** Present if the node is alive but did not respond in time, so its state is unknown. */
       isSilent: z.literal(true).optional(),
-      /** Present if the node counts as down because its release is too old to be a peer. Says how to upgrade. */
-      upgradeAdvice: z.string().optional(),
-      /** Present if the node counts as down because it is refused, as one of another cluster is. Says why. */
+      /** Why the process at the node's address is refused, such as for its cluster or release. The node is then DOWN. */
       refusal: z.string().optional(),
     }),
   ),

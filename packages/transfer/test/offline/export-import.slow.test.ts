@@ -427,17 +427,11 @@ describe('import', () => {
     const waiting: (() => void)[] = [];
     let applied = 0;
     await using opened = newStore('memory');
-    const slow: Pick<EngineStore, 'apply' | 'catalog' | 'head' | 'list' | 'readVersions' | 'summary'> = {
-      catalog: () => [],
-      list: (partition, range) => opened.store.list(partition, range),
-      readVersions: () => [],
-      summary: (partition) => opened.store.summary(partition),
-      head: (partition) => opened.store.head(partition),
-      apply: async (groups, hints) => {
-        applied++;
-        await new Promise<void>((resolve) => waiting.push(resolve));
-        return await opened.store.apply(groups, hints);
-      },
+    const apply = opened.store.apply.bind(opened.store);
+    opened.store.apply = async (groups, hints) => {
+      applied++;
+      await new Promise<void>((resolve) => waiting.push(resolve));
+      return await apply(groups, hints);
     };
     let read = 0;
     function* lines() {
@@ -446,7 +440,7 @@ describe('import', () => {
         yield `{"version":"${read}-0000000000001","timeMs":1,"value":""}\n`;
       yield `{"end":true,"records":${4 * LIMITS.batchRecordsMax}}\n`;
     }
-    const done = importPartition(slow as EngineStore, lines());
+    const done = importPartition(opened.store, lines());
     for (let batch = 1; batch <= 4; batch++) {
       await expect.poll(() => waiting.length).toBe(1);
       expect({ applied, read }).toEqual({ applied: batch, read: batch * LIMITS.batchRecordsMax });

@@ -197,14 +197,14 @@ test('whole writes: a lost record is reported, and the rest of its write is deli
   expect(batches).toEqual([range(1, 10).filter((id) => !lost.includes(id)), [11]]);
 });
 
-test('whole writes: a consumer moves between releases within a write, on nodes of the previous one', async () => {
+test('whole writes: a consumer moves between releases, on nodes of the previous one', async () => {
   const previous = await loadRelease(PREVIOUS_RELEASE);
   await using cluster = await BareCluster.start(3, {}, previous.createNode);
   await using oldClient = previous.createClient({ nodes: [cluster.urlOf('n1')] });
   const [old, log] = [oldClient.partition(NAME), cluster.client('n1').partition(NAME)];
   for (const count of [5, 5, 2]) await write(log, count);
-  expect(await batchesOf(old, {}, 1)).toEqual([[1, 2]]);
-  expect(await batchesOf(log, {}, 2)).toEqual([range(3, 5), range(6, 10)]);
+  expect(await batchesOf(old, {}, 1)).toEqual([range(1, 5)]);
+  expect(await batchesOf(log, {}, 1)).toEqual([range(6, 10)]);
   expect(await batchesOf(old)).toEqual([[11, 12]]);
   await using tail = log.tail();
   await old.append('the reply');

@@ -121,6 +121,7 @@ export type LostRecord = NonNullable<TailEvent['lost']>[number];
 
 type Calls = AppRouter['_def']['record']['records'];
 type Output<Name extends keyof Calls> = Calls[Name]['_def']['$types']['output'];
+type ScanPage = Omit<Output<'scan'>, 'partitionId'>;
 
 const OPTION_NAMES = {
   createClient: namesOf<ClientOptions>({ url: true, token: true, timeoutMs: true }),
@@ -274,15 +275,19 @@ export class BrowserPartition {
 
   /**
    * Iterates over a range of records in order of version, or in reverse. Without bounds and limit, it yields each key
-   * once, and a reverse scan ends with the keys that were written before it reached them. It is not a snapshot.
+   * once, and a reverse scan ends with the keys that were written before it reached them. In a serial partition,
+   * it is a snapshot instead, and throws CONFLICT if that is lost.
    */
   async *scan(options: ScanOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
     checkNames('scan', options, OPTION_NAMES.scan);
     const { from, to, limit = Number.POSITIVE_INFINITY, reverse: isReverse = false } = options;
     const isWhole = (from ?? to) === undefined && limit === Number.POSITIVE_INFINITY;
-    const pages = this.#scanned(options);
+    if (limit <= 0) return;
+    const first = await this.#page({ from, to, reverse: isReverse, limit: Math.min(limit, PAGE) });
+    const pages = this.#scanned(first, options);
     const whole = { isReverse, keyOf: ({ key }: BrowserRecord) => key, listKeys: () => this.#listed() };
-    for await (const page of isWhole ? eachKeyOnce(pages, whole) : pages) yield* page;
+    for await (const page of isWhole && first.head === undefined ? eachKeyOnce(pages, whole) : pages)
+      yield* page;
   }
 
   async *#listed(): AsyncGenerator<BrowserRecord[]> {
@@ -292,16 +297,14 @@ export class BrowserPartition {
       yield records.map(recordOf);
   }
 
-  async *#scanned(options: ScanOptions): AsyncGenerator<BrowserRecord[]> {
+  async *#scanned(first: ScanPage, options: ScanOptions): AsyncGenerator<BrowserRecord[]> {
     const { from, to, limit = Number.POSITIVE_INFINITY, reverse = false } = options;
-    let range = { from, to };
-    for (let left = limit; left > 0;) {
-      const page = await this.#page({ ...range, reverse, limit: Math.min(left, PAGE) });
+    for (let [page, left] = [first, limit]; ;) {
       const live = page.records.filter(({ deleted }) => deleted !== true);
       yield live.map(recordOf);
       left -= live.length;
-      if (page.next === undefined) return;
-      range = reverse ? { from, to: page.next } : { from: page.next, to };
+      if (page.next === undefined || left <= 0) return;
+      page = await this.#page({ from, to, cursor: page.next, reverse, limit: Math.min(left, PAGE) });
     }
   }
 
@@ -407,7 +410,7 @@ export class BrowserPartition {
     }
   }
 
-  async #page(range: object): Promise<Pick<Output<'scan'>, 'records' | 'next'>> {
+  async #page(range: object): Promise<ScanPage> {
     try {
       return await this.#call('query', 'scan', range);
     } catch (thrown) {

@@ -15,4 +15,5 @@ export type { OpenSideFile } from './process/lifecycle/side-files.ts';
 export { startProofTask } from './process/lifecycle/verified-times-task.ts';
 export { unpackOutcomes } from './protocol/packed-writes.ts';
 export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.ts';
+export type { SnapshotPage } from './protocol/snapshot-pages.ts';
 export { stateKeyOf } from './quorum/key-register.ts';

@@ -208,7 +208,13 @@ describe('simulator', { timeout: 1_200_000 }, () => {
         expect(perRun(name), name).toBeGreaterThan(1);
       for (const name of ['serial trim ok', 'serial drop ok', 'retention trim', 'purge', 'epoch: committed'])
         expect(perRun(name), name).toBeGreaterThan(0.05);
-      for (const name of ['restore of all', 'erase ok', 'serial import ok'])
+      for (const name of [
+        'snapshot in pages',
+        'snapshot by search',
+        'restore of all',
+        'erase ok',
+        'serial import ok',
+      ])
         expect(perRun(name), name).toBeGreaterThan(0.03);
       for (const kind of COMMON_FAULTS) expect(perRun(kind), kind).toBeGreaterThan(0.03);
     });

@@ -2,7 +2,7 @@
  * All that this release does for the nodes, gateways and clients of the previous one, ff76e69, and its refusal of older
  * ones. Each release rewrites this file. Both speak the same protocol versions (protocol.ts).
  */
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 
 /** Counts the releases. Heartbeats carry it in both directions, and ff76e69, which is 8, refuses one without it. */
 export const RELEASE = 9;
@@ -10,6 +10,14 @@ export const RELEASE = 9;
 /** Whether the sender of a heartbeat would miss an idempotency key that is stored under a token's principal. */
 export function findsKeysOnlyByTokenId({ release = 0 }: { readonly release?: number | undefined }): boolean {
   return release < RELEASE;
+}
+
+/**
+ * Resolves a call that ff76e69 lacks to undefined. For `snapshotPage`, a node then reads the page itself, and a gateway
+ * reads an ordinary one.
+ */
+export function unlessUnknownCall(thrown: unknown): undefined {
+  if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
 }
 
 /** Matches a caller's offer or a server's refusal whose latest protocol version, which comes first, is below 11. */

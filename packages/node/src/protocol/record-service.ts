@@ -16,6 +16,7 @@ import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@men
 import type { z } from 'zod';
 import type { RequestCaller } from './request-caller.ts';
 import type { KeyedAppendInput } from './schemas.ts';
+import type { SnapshotPage, SnapshotRequest } from './snapshot-pages.ts';
 
 /** The records of one range. `isKnown` is also set if the partition has a catalog entry. */
 export type ReadOutcome = Omit<RangeOutcome, 'next'> & Partial<Pick<RangeOutcome, 'next'>>;
@@ -119,6 +120,11 @@ export interface RecordService {
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<EntriesPage>;
+  /**
+   * Reads a page of a serial partition's snapshot. Rejects with CONFLICT if the state at its head is lost. A gateway
+   * resolves to undefined if its node serves no snapshots.
+   */
+  snapshotPage(request: SnapshotRequest, caller: RequestCaller): Promise<SnapshotPage | undefined>;
 
   /**
    * Yields pages of records in their order of arrival at this node, until the signal aborts. Throws

@@ -132,7 +132,9 @@ export interface LastRecords {
 }
 
 /** Serves the serial partitions, whose writes go through their owner, and whose trims and drops must wait for it. */
-export interface SerialPartitions extends PartitionGuard, Pick<RecordService, 'writeAll' | 'head'> {
+export interface SerialPartitions
+  extends PartitionGuard,
+    Pick<RecordService, 'writeAll' | 'head' | 'snapshotPage'> {
   /** Has the owner write the group of an ordinary request. Never rejects. */
   writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome>;
   /**

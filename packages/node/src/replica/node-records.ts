@@ -103,6 +103,7 @@ export function nodeRecords(options: NodeRecordsOptions): NodeRecords {
 
     writeAll: (writes, caller) => foundingZones.whenApplied(() => options.serial().writeAll(writes, caller)),
     head: (partition, caller) => options.serial().head(partition, caller),
+    snapshotPage: (request, caller) => options.serial().snapshotPage(request, caller),
 
     async readKeys(queries, level, caller) {
       const outcomes = await keyReads.read(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });

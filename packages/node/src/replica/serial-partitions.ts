@@ -11,6 +11,7 @@ export function unservedSerialPartitions(): SerialPartitions {
     writeAll: async (writes) => writes.map(() => refusedWrite(refusal())),
     head: () => Promise.reject(refusal()),
     load: () => Promise.reject(refusal()),
+    snapshotPage: () => Promise.reject(refusal()),
     lastRecords: () => Promise.reject(refusal()),
     removableTo: async (_, counter) => counter,
     headToDrop: (_, readHead) => readHead(),

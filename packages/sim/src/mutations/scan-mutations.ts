@@ -3,6 +3,11 @@ import type { Mutation } from './mutation.ts';
 
 const ONCE = { script: 'scans and queries have each key once beside overwrites', invariants: ['I40'] };
 const WHOLE = { script: 'a snapshot has whole writes', invariants: ['I39'], change: { statement: '' } };
+const PAGES = {
+  script: 'the pages of a snapshot end with its pin, or with a trim',
+  invariants: ['I39'],
+  change: { condition: 'false' },
+};
 
 export const SCAN_MUTATIONS: readonly Mutation[] = [
   {
@@ -31,6 +36,15 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     ...WHOLE,
     script: 'a snapshot ends beside writes that outrun it',
   },
+  {
+    name: 'query-sees-later-writes',
+    breaks: 'a query of a serial partition never runs again',
+    change: { condition: 'true' },
+    invariants: ['I39'],
+    script: 'a query sees a serial partition between two writes',
+  },
+  { name: 'page-follows-hole', breaks: 'the pages of a snapshot continue after a trim', ...PAGES },
+  { name: 'page-overlooks-writes', breaks: 'the pages of a snapshot continue without their pin', ...PAGES },
   {
     name: 'snapshot-keeps-hole',
     breaks: 'a snapshot continues after a trim has overtaken it',

@@ -4,6 +4,7 @@ import { poolOf } from '@mendlog/client/internal';
 import { toMendlogError } from '@mendlog/core';
 import type { ScannedRecord } from '../checkers/scan-judge.ts';
 import { versionOf } from '../workloads/recorder.ts';
+import { snapshotFrames } from '../workloads/snapshot-pages.ts';
 import { delay, leaveBehind, putAt, startUnhealed, writeOnlyOnA } from './replica-steps.ts';
 import {
   PARTITION,
@@ -101,6 +102,39 @@ export const SCAN_SCRIPTS: Scripts = {
       if (sum !== 0 || old.length < KEYS.length)
         world.violated('I39', `the sum is ${sum}, of ${old.length} keys`);
     });
+  },
+
+  async 'a query sees a serial partition between two writes'(world) {
+    const client = (await startUnhealed(world)).connect('reader');
+    const partition = client.partition('accounts@serial');
+    await partition.putMany(KEYS.map((key) => [key, { balance: 0 }]));
+    const transfer = (i: number) =>
+      partition.writeAll([
+        { put: 'k1000', value: { balance: i } },
+        { put: 'k2099', value: { balance: -i } },
+      ]);
+    await readBeside(transfer, async () => {
+      const { rows } = await client.query<{ sum: number }>(partition.name, '* | stats sum(balance) sum');
+      if (rows[0]?.sum !== 0) world.violated('I39', `the sum is ${rows[0]?.sum}`);
+    });
+  },
+
+  async 'the pages of a snapshot end with its pin, or with a trim'(world) {
+    const s = await startUnhealed(world);
+    const client = s.connect('reader');
+    const partition = client.partition('accounts@serial');
+    const expectConflict = async (what: string, meanwhile: () => Promise<unknown>) => {
+      await partition.putMany([...'abcdef'].map((key) => [key, 0]));
+      const frames = snapshotFrames(client, partition.name, { limit: 2 });
+      await frames.next();
+      await meanwhile();
+      const rest = await Array.fromAsync(frames).catch((thrown: unknown) => {
+        if (toMendlogError(thrown).code !== 'CONFLICT') throw thrown;
+      });
+      s.expect('I39', rest === undefined, `a snapshot has ${rest?.length} more of 5 records after ${what}`);
+    };
+    await expectConflict('a trim', () => partition.trim(4));
+    await expectConflict('a long pause and a put', () => s.sleep(61_000).then(() => partition.put('f', 1)));
   },
 
   async 'a snapshot ends beside writes that outrun it'(world) {

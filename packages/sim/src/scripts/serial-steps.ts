@@ -1,6 +1,5 @@
 /** Steps that the scripts of serial partitions share. */
 import { serialize } from 'node:v8';
-import { textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { BALLOTS_PARTITION, ballotsOf } from '@mendlog/core/extensions';
 import type { SerialCall, SerialRequest } from '../invariants/serial-call.ts';
@@ -39,7 +38,7 @@ export async function expectOk(call: Promise<SerialCall>): Promise<void> {
 
 export function clientOf(s: ScriptedCluster, number: number, ids?: string): SerialClient {
   const [name = ''] = s.cluster.scenario.partitions;
-  return new SerialClient(number, s.connect(`client${number}`, ids).partition(name, { codec: textCodec }), s);
+  return new SerialClient(number, { client: s.connect(`client${number}`, ids), name }, s);
 }
 
 export async function startSerial(

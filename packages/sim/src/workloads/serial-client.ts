@@ -2,14 +2,22 @@
  * A client of one serial partition, whose calls never reject. They go to the partition's monitor, and into the history:
  * each write of a call as a put, delete or append, and a conflict as a get of the version that it names.
  */
-import type { AtomicWrite, Partition, WriteOptions, WriteResult } from '@mendlog/client';
-import { type ErrorDetails, formatVersion, toMendlogError } from '@mendlog/core';
+import {
+  type AtomicWrite,
+  type Client,
+  type Partition,
+  textCodec,
+  type WriteOptions,
+  type WriteResult,
+} from '@mendlog/client';
+import { type ErrorDetails, formatVersion, frameVersion, toMendlogError } from '@mendlog/core';
 import { isExpected, outcomeOf } from '../history/error-outcome.ts';
 import type { Operation } from '../history/history-line.ts';
 import type { SerialCall, SerialEnding, SerialRequest, SerialWrite } from '../invariants/serial-call.ts';
 import type { SerialMonitor } from '../invariants/serial-monitor.ts';
 import { kindOfPartition } from '../scenario.ts';
 import { versionOf } from './recorder.ts';
+import { snapshotFrames } from './snapshot-pages.ts';
 import type { WorkloadContext } from './workload.ts';
 
 type How = Pick<WriteOptions, 'consistency' | 'signal'>;
@@ -27,15 +35,18 @@ export class SerialClient {
   readonly versions = new Map<string, string | null>();
   /** The highest head that this client has seen. */
   lastHead = 0;
+  readonly #client: Client;
   readonly #number: number;
   readonly #context: WorkloadContext;
   readonly #monitor: SerialMonitor;
   #values = 0;
 
-  constructor(number: number, partition: Partition<string>, context: WorkloadContext) {
+  constructor(number: number, { client, name }: { client: Client; name: string }, context: WorkloadContext) {
+    const partition = client.partition(name, { codec: textCodec });
     const monitor = context.monitors.serial.get(partition.name);
     if (monitor === undefined) throw new TypeError(`${partition.name} is no serial partition of the run`);
     this.partition = partition;
+    this.#client = client;
     this.#number = number;
     this.#context = context;
     this.#monitor = monitor;
@@ -103,25 +114,38 @@ export class SerialClient {
     const head = await this.head();
     if (head === undefined) return false;
     const { cluster, recorder } = this.#context;
+    const { name } = this.partition;
     const random = cluster.world.randomOf('snapshots');
-    const kind = random.of(['scan', 'scan', 'to', 'entries'] as const);
-    const reverse = kind !== 'entries' && random.chance(0.5);
+    const kind = random.of(['scan', 'scan', 'to', 'entries', 'search'] as const);
+    const reverse = kind !== 'entries' && kind !== 'search' && random.chance(0.5);
+    const isPaged = (kind === 'scan' || kind === 'entries') && random.chance(0.5);
     const query = {
       after: random.chance(0.3) ? cluster.scenario.keys[0] : undefined,
-      limit: random.below(3) || undefined,
+      limit: isPaged ? undefined : random.below(3) || undefined,
     };
     const [to, keys] = [kind === 'to' ? head : undefined, kind === 'entries' ? query : undefined];
     const from = to ?? this.#monitor.publishedTo;
     const writing = cluster.world.scheduler.sleep(random.unit() * 5).then(write);
     const { outcome } = await recorder.attempt('scan', async () => {
-      const found: string[] = [];
+      let found: string[];
       try {
-        for await (const { version } of keys
-          ? this.partition.entries(keys)
-          : this.partition.scan({ to, reverse }))
-          found.push(version);
+        if (isPaged) {
+          const frames = snapshotFrames(this.#client, name, { limit: keys ? 1 : 16, keys, reverse });
+          found = await Array.fromAsync(frames, (frame) => formatVersion(frameVersion(frame)));
+        } else if (kind === 'search') {
+          const hits = await Array.fromAsync(
+            this.#client.search(name, '', { codec: textCodec, onWarning() {} }),
+          );
+          found = hits.sort((a, b) => a.id - b.id).map(({ version }) => version);
+        } else {
+          const records = keys ? this.partition.entries(keys) : this.partition.scan({ to, reverse });
+          found = await Array.fromAsync(records, ({ version }) => version);
+        }
+        cluster.world.count(`snapshot ${isPaged ? 'in pages' : `by ${kind}`}`);
       } catch (thrown) {
-        const mayConflict = kind === 'to' || kindOfPartition(this.partition.name) === 'trimmed';
+        // The nodes lose a snapshot with its owner.
+        const mayConflict =
+          isPaged || kind === 'search' || kind === 'to' || kindOfPartition(name) === 'trimmed';
         if (mayConflict && toMendlogError(thrown).code === 'CONFLICT') return;
         throw thrown;
       }

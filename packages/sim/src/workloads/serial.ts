@@ -1,5 +1,5 @@
 /** Clients that race conditional and plain writes in serial partitions, and an operator who removes records beside them. */
-import { type Client, textCodec } from '@mendlog/client';
+import type { Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { SerialRequest, SerialWrite } from '../invariants/serial-call.ts';
 import { kindOfPartition } from '../scenario.ts';
@@ -54,7 +54,7 @@ class SerialWorkload implements Workload {
     this.#random = cluster.world.randomOf(`client${number}`);
     this.#client = cluster.connect(`client${number}`);
     this.#partitions = cluster.scenario.partitions.map(
-      (name) => new SerialClient(number, this.#client.partition(name, { codec: textCodec }), context),
+      (name) => new SerialClient(number, { client: this.#client, name }, context),
     );
   }
 

@@ -18,10 +18,12 @@ import {
   type SerialOutcome,
 } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
+import { unlessUnknownCall } from '@mendlog/transport/previous-release';
 import { coordinatorOf } from '../../peers/choose-coordinator.ts';
 import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import type { SnapshotPage, SnapshotRequest } from '../../protocol/snapshot-pages.ts';
 import { rerouted } from '../../quorum/reroute.ts';
 import { routeWrites } from '../../quorum/route-writes.ts';
 import type {
@@ -30,17 +32,20 @@ import type {
   SerialPartitions,
   Uses,
 } from '../../replica/extension-host.ts';
+import type { OwnedBallot } from './owned-ballot.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 import type { ConditionPeers } from './peer-calls.ts';
 import type { PinnedHeads } from './pinned-heads.ts';
 import type { RegisterSweeper } from './register-sweeper.ts';
 import type { SerialWrites } from './serial-writes.ts';
+import type { SnapshotReads } from './snapshot-reads.ts';
 
 interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'quorumWrites'> {
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
   readonly pins: PinnedHeads;
+  readonly snapshots: SnapshotReads;
   readonly writes: SerialWrites;
   readonly peers: ConditionPeers;
   readonly sweeper: RegisterSweeper;
@@ -149,8 +154,8 @@ export class ConditionalWrites implements SerialPartitions {
   }
 
   async lastRecordsHere(request: LastRecordsRequest, caller: RequestCaller): Promise<LastRecords> {
-    const [{ partition, after, pin }, { pins }] = [request, this.#options];
-    const page = await pins.read(request);
+    const [{ partition, after, pin }, { pins, snapshots }] = [request, this.#options];
+    const page = await snapshots.lastRecords(request);
     if (page !== undefined) return page;
     const head = await this.headHere(partition, caller, { empties: false });
     if (head <= after) return { head, packed: encodeItems(partition, []) };
@@ -159,8 +164,33 @@ export class ConditionalWrites implements SerialPartitions {
       bytes: 0,
       async run(ballot) {
         const last = await ballot.readAfter(after);
-        return last.packed === undefined && pin === true ? pins.add(request, ballot) : last;
+        if (last.packed !== undefined || pin !== true || !pins.pin(partition, ballot)) return last;
+        return { ...last, packed: encodeItems(partition, []), rest: { after, pin: String(last.head) } };
       },
+    });
+  }
+
+  snapshotPage(request: SnapshotRequest, caller: RequestCaller): Promise<SnapshotPage> {
+    const { peers, snapshots } = this.#options;
+    return rerouted(async () => {
+      const nodeId = this.#ownerOf(request.partition);
+      if (nodeId === peers.self) return await this.snapshotPageHere(request, caller);
+      const { snapshotPage } = peers.connectionTo(nodeId).call.peer;
+      const page = await snapshotPage.query(request, forwardedFor(caller)).catch(unlessUnknownCall);
+      return page ?? (await snapshots.page(request, caller, () => this.head(request.partition, caller)));
+    });
+  }
+
+  snapshotPageHere(request: SnapshotRequest, caller: RequestCaller): Promise<SnapshotPage> {
+    const [{ partition }, { owners, pins, snapshots }] = [request, this.#options];
+    return snapshots.page(request, caller, async () => {
+      // This confirms the ballot, and starts none for a partition that does not exist.
+      if ((await this.headHere(partition, caller, { empties: false })) === 0) return 0;
+      const run = async (ballot: OwnedBallot): Promise<number> => {
+        pins.pin(partition, ballot);
+        return ballot.head;
+      };
+      return await owners.run(partition, { caller, bytes: 0, run });
     });
   }
 

@@ -89,7 +89,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
     },
 
     publishImported(records) {
-      options.pins.endAll(records.partition);
+      options.pins.end(records.partition);
       return options.loadFrames(records.partition, [...itemsOf(records)]);
     },
 

@@ -7,6 +7,7 @@ import { ConditionalWritesInput, LastRecordsInput } from '../../protocol/conditi
 import { mutation, query } from '../../protocol/peer-call.ts';
 import { FORWARDED } from '../../protocol/peer-calls/shapes.ts';
 import { Bytes, Counter, NoInput, PartitionId } from '../../protocol/schemas.ts';
+import { type SnapshotPage, SnapshotRequest } from '../../protocol/snapshot-pages.ts';
 import type { LastRecords, PeersWith } from '../../replica/extension-host.ts';
 
 export const conditionCalls = {
@@ -19,6 +20,7 @@ export const conditionCalls = {
   ).returns<Loaded>(),
   /** The records above a counter, read between two batches. */
   lastRecords: query(LastRecordsInput, FORWARDED).returns<LastRecords>(),
+  snapshotPage: query(SnapshotRequest, FORWARDED).returns<SnapshotPage>(),
   /** Empties the registers in the companions whose first replica is the called node. */
   emptyRegisters: mutation(NoInput, FORWARDED).returns<void>(),
   /** The partition's published head. With `empties`, its register then holds no values. */

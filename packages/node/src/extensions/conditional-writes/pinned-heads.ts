@@ -1,56 +1,62 @@
 /**
- * Lets a reader page through the end of a serial partition's log as it was at one head, while writes continue.
+ * Keeps what a serial partition held at the heads that readers have pinned, while writes continue.
  *
  * Replicas keep no old values. So while a head is pinned, the owner reads each record that it is about to replace, and
- * keeps those that the reader still needs. Appends and new keys cost no memory. A pin may end at any time, and its
- * reader then continues from the same counter towards a later head.
+ * keeps it in memory. Appends and new keys cost none. All readers of a partition share these records, so a reader needs
+ * to know only its head. A pin may end at any time.
  */
 import {
-  compareVersions,
-  encodeItems,
   frameCounter,
   frameIsEraser,
   framePutKey,
-  frameVersion,
+  type IndexRange,
   itemsOf,
   LIMITS,
   type PackedGroup,
   putKey,
-  rangeOfCounters,
 } from '@mendlog/core';
-import { cutPage } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import { KEYS_BYTES_MAX } from '../../protocol/packed-writes.ts';
-import type { LastRecords, LastRecordsRequest, Uses } from '../../replica/extension-host.ts';
+import type { Uses } from '../../replica/extension-host.ts';
 
-interface Pin {
-  readonly id: string;
-  readonly partition: string;
+interface PinningBallot {
   readonly head: number;
   /** Rejects once another ballot has started, whose writes this node may not have seen. */
-  readonly confirm: () => Promise<void>;
-  /** The replaced records, by key. */
-  readonly kept: Map<string, Uint8Array>;
-  /** The reader has the records up to this counter. */
-  after: number;
-  bytes: number;
+  confirm(): Promise<void>;
+}
+
+interface Replaced {
+  readonly frame: Uint8Array;
+  /** The counter of the record that has replaced it. */
+  readonly by: number;
+}
+
+/** The pinned heads of one partition, from `lowest` to `highest`. */
+interface Pins {
+  readonly ballot: PinningBallot;
+  readonly replaced: Map<string, Replaced[]>;
+  lowest: number;
+  highest: number;
+  /** The lowest head that was read since the timer started. */
+  lowestRead: number | undefined;
+  /** No eraser has a higher counter. */
+  erasedTo: number;
   timer?: Timer;
 }
 
-type PinOptions = Uses<'runtime' | 'incarnation' | 'records' | 'keyReads'>;
+type PinOptions = Uses<'runtime' | 'keyReads'>;
 
-/** The pins of a node, the memory of all their records, and how long a pin waits for its reader's next request. */
-const PIN_LIMITS = { pinsMax: 256, bytesMax: 256 * 1024 * 1024, idleMsMax: 30_000 };
+/** The partitions with pins on a node, the memory of all their records, and how long a pin waits for its reader. */
+const PIN_LIMITS = { partitionsMax: 4096, bytesMax: 256 * 1024 * 1024, idleMsMin: 30_000 };
 /** The reads that a write waits for. If they do not cover the records that it replaces, the pins end. */
 const READS_MAX = 16;
-/** The memory that a kept record takes beside its bytes. */
+/** The memory that a kept record takes beside its bytes and its key. */
 const RECORD_OVERHEAD_BYTES = 512;
 
 export class PinnedHeads {
   readonly #options: PinOptions;
   readonly #limits: typeof PIN_LIMITS;
-  readonly #pins = new Map<string, Pin>();
-  #count = 0;
+  readonly #pins = new Map<string, Pins>();
   #bytes = 0;
 
   constructor(options: PinOptions, limits = PIN_LIMITS) {
@@ -58,94 +64,136 @@ export class PinnedHeads {
     this.#limits = limits;
   }
 
-  /** Pins a ballot's head, unless the node has too many pins. Call it between two batches. */
-  add({ partition, after }: LastRecordsRequest, ballot: Pick<Pin, 'head' | 'confirm'>): LastRecords {
+  /** Pins a ballot's head. Call it between two batches. Returns false if too many partitions have pins. */
+  pin(partition: string, ballot: PinningBallot): boolean {
     const { head } = ballot;
-    if (this.#pins.size >= this.#limits.pinsMax) return { head };
-    const id = `${this.#options.incarnation}/${++this.#count}`;
-    const pin = { id, partition, head, confirm: () => ballot.confirm(), kept: new Map(), after, bytes: 0 };
-    this.#pins.set(id, pin);
-    return this.#continued(pin, after, []);
+    const pins = this.#pins.get(partition);
+    if (pins?.ballot === ballot) {
+      pins.highest = head;
+      pins.lowestRead ??= head;
+      return true;
+    }
+    this.end(partition);
+    if (this.#pins.size >= this.#limits.partitionsMax) return false;
+    const first = {
+      ballot,
+      replaced: new Map(),
+      lowest: head,
+      highest: head,
+      lowestRead: head,
+      erasedTo: head,
+    };
+    this.#pins.set(partition, first);
+    this.#expireLater(partition, first);
+    return true;
   }
 
-  /** Reads the next page of a pin. Resolves to undefined if there is no such pin, or it has ended. */
-  async read({ partition, after, pin: id }: LastRecordsRequest): Promise<LastRecords | undefined> {
-    const pin = this.#pins.get(String(id));
-    if (pin?.partition !== partition || after < pin.after) return undefined;
-    pin.after = after;
-    const range = { ...rangeOfCounters({ from: after + 1, to: pin.head }), withErasers: true };
-    const scanned = await this.#options.records
-      .scan(partition, range, 'QUORUM')
-      .then((page) => pin.confirm().then(() => page))
-      .catch(() => undefined);
-    if (scanned === undefined || !this.#pins.has(pin.id)) return void this.#end(pin);
-    const isInPage = (frame: Uint8Array, end = scanned.next?.counter ?? pin.head + 1) =>
-      frameCounter(frame) > after && frameCounter(frame) < end;
-    const order = (a: Uint8Array, b: Uint8Array) =>
-      frameCounter(a) - frameCounter(b) || compareVersions(frameVersion(a), frameVersion(b));
-    const all = [...scanned.frames, ...pin.kept.values()].filter((frame) => isInPage(frame)).sort(order);
-    const distinct = all.filter((frame, i) => i === 0 || order(all[i - 1] as Uint8Array, frame) !== 0);
-    const { page, next } = cutPage(distinct, scanned.next);
-    const frames = page.filter((frame) => isInPage(frame, next?.counter));
-    if (next !== undefined && next.counter > after + 1) return this.#continued(pin, next.counter - 1, frames);
-    this.#end(pin);
-    return next === undefined ? { head: pin.head, packed: encodeItems(partition, frames) } : undefined;
+  /** Also pins an earlier head, if no key was written from there to a head that is still pinned. */
+  pinUnchanged(partition: string, { from: head, to }: IndexRange): void {
+    const pins = this.#pins.get(partition);
+    if (pins === undefined || to < pins.lowest) return;
+    pins.lowest = Math.min(pins.lowest, head);
+    pins.lowestRead = Math.min(pins.lowestRead ?? head, head);
+  }
+
+  /**
+   * Resolves to the records at a head that a read which has just ended may have missed, and to whether any have been
+   * erased since, which cannot be kept. Resolves to undefined if the head is not pinned.
+   */
+  async replacedSince(
+    partition: string,
+    head: number,
+  ): Promise<{ frames: Uint8Array[]; mayHaveErasers: boolean } | undefined> {
+    const pins = this.#pins.get(partition);
+    if (pins === undefined) return undefined;
+    const isCurrent = await pins.ballot.confirm().then(
+      () => true,
+      () => false,
+    );
+    if (!isCurrent || this.#pins.get(partition) !== pins || head < pins.lowest || head > pins.highest)
+      return undefined;
+    pins.lowestRead = Math.min(pins.lowestRead ?? head, head);
+    const frames = [...pins.replaced.values()].flatMap(
+      (records) => records.find(({ frame, by }) => frameCounter(frame) <= head && head < by)?.frame ?? [],
+    );
+    return { frames, mayHaveErasers: pins.erasedTo > head };
   }
 
   /** Keeps the records that a run replaces. Call it before the run is published. Never rejects. */
   async keepReplaced(run: PackedGroup): Promise<void> {
     const { partition } = run;
-    if (this.#pinsOf(partition).length === 0) return;
-    const frames = [...itemsOf(run)];
-    // An erased append cannot be kept, so the reader must continue to a head that includes its eraser.
-    if (frames.some((frame) => frameIsEraser(frame))) return this.endAll(partition);
-    const isNeeded = (key: string) => this.#pinsOf(partition).some(({ kept }) => !kept.has(key));
-    let keys = [...new Set(frames.flatMap((frame) => framePutKey(frame) ?? []))].filter(isNeeded);
-    for (let reads = 0; keys.length > 0; reads++) {
-      if (reads === READS_MAX) return this.endAll(partition);
-      const queries = keys.slice(0, LIMITS.rangesMax).map((key) => ({ partition, key: putKey(key) }));
+    const pins = this.#pins.get(partition);
+    if (pins === undefined) return;
+    const written = new Map<string, number>();
+    for (const frame of itemsOf(run)) {
+      if (frameIsEraser(frame)) pins.erasedTo = Math.max(pins.erasedTo, frameCounter(frame));
+      const key = framePutKey(frame);
+      // A record above the highest pin is of no use.
+      if (key !== undefined && (pins.replaced.get(key)?.at(-1)?.by ?? 0) <= pins.highest)
+        written.set(key, frameCounter(frame));
+    }
+    for (let [left, reads] = [[...written], 0]; left.length > 0; reads++) {
+      if (reads === READS_MAX) return this.end(partition);
+      const queries = left.slice(0, LIMITS.rangesMax).map(([key]) => ({ partition, key: putKey(key) }));
       const how = { repair: 'off', bytesMax: KEYS_BYTES_MAX, isAdmitted: true } as const;
       const outcomes = await this.#options.keyReads.read(queries, 'QUORUM', how);
-      for (const [i, outcome] of outcomes.entries()) {
-        if (!outcome.ok && outcome.error.code !== 'TOO_LARGE') return this.endAll(partition);
+      const hasFailed = outcomes.some((outcome) => !outcome.ok && outcome.error.code !== 'TOO_LARGE');
+      if (hasFailed || this.#pins.get(partition) !== pins) return this.end(partition);
+      for (const [i, [key, by]] of left.entries()) {
+        const outcome = outcomes[i];
         // @mutation pin-keeps-nothing
-        if (outcome.ok && outcome.frame) this.#keep(partition, keys[i] as string, outcome.frame);
+        if (outcome?.ok && outcome.frame) this.#keep(pins, key, { frame: outcome.frame, by });
       }
-      keys = keys.filter((key, i) => !outcomes[i]?.ok && isNeeded(key));
+      if (this.#bytes > this.#limits.bytesMax) return this.end(partition);
+      left = left.filter((_, i) => !outcomes[i]?.ok);
     }
   }
 
-  endAll(partition: string): void {
-    for (const pin of this.#pinsOf(partition)) this.#end(pin);
+  end(partition: string): void {
+    const pins = this.#pins.get(partition);
+    if (pins === undefined) return;
+    this.#options.runtime.clearTimeout(pins.timer);
+    this.#raise(pins, Number.POSITIVE_INFINITY);
+    this.#pins.delete(partition);
   }
 
-  #keep(partition: string, key: string, frame: Uint8Array): void {
-    const [counter, bytes] = [frameCounter(frame), frame.length + key.length + RECORD_OVERHEAD_BYTES];
-    let copy: Uint8Array | undefined;
-    for (const pin of this.#pinsOf(partition)) {
-      if (counter <= pin.after || counter > pin.head || pin.kept.has(key)) continue;
-      // A view would keep a whole message in memory.
-      copy ??= new Uint8Array(frame);
-      pin.kept.set(key, copy);
-      pin.bytes += bytes;
-      this.#bytes += bytes;
-      if (this.#bytes > this.#limits.bytesMax) this.#end(pin);
+  endAll(): void {
+    for (const partition of this.#pins.keys()) this.end(partition);
+  }
+
+  #keep(pins: Pins, key: string, { frame, by }: Replaced): void {
+    // A record that is published once more finds itself.
+    if (frameCounter(frame) > pins.highest || frameCounter(frame) >= by) return;
+    // A view would keep a whole message in memory.
+    pins.replaced.getOrInsert(key, []).push({ frame: new Uint8Array(frame), by });
+    this.#bytes += bytesOf(key, frame);
+  }
+
+  /** Ends the pins below the lowest head that is read in a period, and all if none is. */
+  #expireLater(partition: string, pins: Pins): void {
+    const expire = (): void => {
+      const { lowestRead } = pins;
+      pins.lowestRead = undefined;
+      if (lowestRead === undefined) this.end(partition);
+      else {
+        this.#raise(pins, lowestRead);
+        this.#expireLater(partition, pins);
+      }
+    };
+    pins.timer = this.#options.runtime.setTimeout(expire, this.#limits.idleMsMin).unref();
+  }
+
+  #raise(pins: Pins, lowest: number): void {
+    pins.lowest = lowest;
+    for (const [key, records] of pins.replaced) {
+      const needed = records.filter(({ by }) => by > lowest);
+      for (const { frame, by } of records) if (by <= lowest) this.#bytes -= bytesOf(key, frame);
+      if (needed.length > 0) pins.replaced.set(key, needed);
+      else pins.replaced.delete(key);
     }
   }
+}
 
-  #continued(pin: Pin, after: number, frames: readonly Uint8Array[]): LastRecords {
-    const { runtime } = this.#options;
-    runtime.clearTimeout(pin.timer);
-    pin.timer = runtime.setTimeout(() => this.#end(pin), this.#limits.idleMsMax).unref();
-    return { head: pin.head, packed: encodeItems(pin.partition, frames), rest: { after, pin: pin.id } };
-  }
-
-  #pinsOf(partition: string): Pin[] {
-    return [...this.#pins.values()].filter((pin) => pin.partition === partition);
-  }
-
-  #end(pin: Pin): void {
-    this.#options.runtime.clearTimeout(pin.timer);
-    if (this.#pins.delete(pin.id)) this.#bytes -= pin.bytes;
-  }
+function bytesOf(key: string, frame: Uint8Array): number {
+  return key.length + frame.length + RECORD_OVERHEAD_BYTES;
 }

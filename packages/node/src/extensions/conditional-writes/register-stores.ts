@@ -123,17 +123,19 @@ export class RegisterStores {
     for await (const { keys } of pages) yield keys.map((key) => keyText(key.subarray(1)));
   }
 
-  /** The highest head and watermark among the replicas that the level needs. */
+  /** The highest head and watermarks among the replicas that the level needs, and whether one has a put or delete. */
   async bounds(
     partition: string,
     level: 'QUORUM' | 'ALL' = 'QUORUM',
-  ): Promise<{ head: number; trimmedTo: number }> {
+  ): Promise<{ head: number; trimmedTo: number; purgedTo: number; hasKeys: boolean }> {
     const outlines = [
       ...(await this.#parts.survey.outlines({ partition, ...LAST_ROW }, level, LOCAL_CALLER)).values(),
     ];
     return {
       head: Math.max(...outlines.map(({ head }) => head)),
       trimmedTo: Math.max(...outlines.map(({ trimmedTo }) => trimmedTo)),
+      purgedTo: Math.max(...outlines.map(({ purgedTo = 0 }) => purgedTo)),
+      hasKeys: outlines.some(({ hasKeys }) => hasKeys),
     };
   }
 

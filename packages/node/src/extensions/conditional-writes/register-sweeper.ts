@@ -19,6 +19,7 @@ import type { Uses } from '../../replica/extension-host.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 import type { ConditionPeers } from './peer-calls.ts';
+import type { PinnedHeads } from './pinned-heads.ts';
 import type { RegisterStores } from './register-stores.ts';
 import type { SharedBallots } from './shared-ballots.ts';
 
@@ -26,6 +27,7 @@ interface SweeperParts extends Uses<'runtime' | 'store' | 'placement' | 'catalog
   readonly peers: ConditionPeers;
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
+  readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
   readonly shared: SharedBallots;
   /** Resolves once every batch that was decided so far is published, and gone from the partition's register. */
@@ -94,9 +96,10 @@ export class RegisterSweeper {
     await Promise.all(peers.nodeIds.map((node) => (node === peers.self ? this.emptyHere() : ask(node))));
   }
 
-  /** Does that for the companions whose first replica is this node. */
+  /** Does that for the companions whose first replica is this node, and drops the replaced values that it has in memory. */
   async emptyHere(): Promise<void> {
-    const { peers, placement } = this.#parts;
+    const { peers, placement, pins } = this.#parts;
+    pins.endAll();
     const own = this.#companions().filter((home) => placement.oldReplicas(home)[0] === peers.self);
     await forEachConcurrently(own, PARALLEL_REGISTERS, (home) => this.#emptyIn(home));
   }

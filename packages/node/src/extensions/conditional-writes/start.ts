@@ -17,6 +17,7 @@ import { RegisterSweeper } from './register-sweeper.ts';
 import { SerialRegisters } from './serial-registers.ts';
 import { SerialWrites } from './serial-writes.ts';
 import { SharedBallots } from './shared-ballots.ts';
+import { SnapshotReads } from './snapshot-reads.ts';
 
 export interface RunningConditions {
   readonly conditions: ConditionalWrites;
@@ -44,12 +45,21 @@ export function startConditions(
   const owners = new PartitionOwners(ports);
   const writes = new SerialWrites({ ...host, owners, ports, keyNames: idempotency.keyNames });
   const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
-  const sweeper: RegisterSweeper = new RegisterSweeper({ ...host, ports, owners, stores, shared, settle });
+  const sweeper: RegisterSweeper = new RegisterSweeper({
+    ...host,
+    ports,
+    owners,
+    pins,
+    stores,
+    shared,
+    settle,
+  });
   const conditions: ConditionalWrites = new ConditionalWrites({
     ...host,
     ports,
     owners,
     pins,
+    snapshots: new SnapshotReads({ ...host, pins, stores }),
     writes,
     sweeper,
   });
@@ -64,6 +74,7 @@ export function startConditions(
       serialLoad: async ({ partition, packed, head }) =>
         await conditions.loadHere(partition, decodeItems(packed), head),
       lastRecords: (request, caller) => conditions.lastRecordsHere(request, caller),
+      snapshotPage: (request, caller) => conditions.snapshotPageHere(request, caller),
       emptyRegisters: () => sweeper.emptyHere(),
       serialHead: ({ partition, empties }, caller) => conditions.headHere(partition, caller, { empties }),
     },

@@ -5,9 +5,12 @@ import { ALL_TIME, type Matcher } from '@mendlog/query';
 import { QuerySlots } from '../../api/overload/query-slots.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
+import { snapshotLevelOf } from '../../protocol/snapshot-pages.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import { PartitionReadings } from './coordination/partition-readings.ts';
 import type { SearchCoordinator } from './coordination/search-coordinator.ts';
+import type { SearchRequest } from './coordination/search-request.ts';
+import { positionOf, SearchSnapshots } from './coordination/search-snapshots.ts';
 import { Findings } from './diagnosis/findings.ts';
 import { explainLoss, type LossSources } from './explain-loss.ts';
 import { findRecords } from './find-records.ts';
@@ -16,10 +19,12 @@ import { patternsIn, type Searched, type search } from './procedures.ts';
 import type { QueryScope } from './query-scope.ts';
 import { runQuery } from './run-query.ts';
 
-export interface SearchSources extends LossSources, Uses<'catalog' | 'survey'> {
+export interface SearchSources extends LossSources, Uses<'catalog' | 'survey' | 'records'> {
   readonly searches: SearchCoordinator;
   readonly matcher: Matcher;
 }
+
+type Paged = Searched & { readonly cursor?: string | undefined };
 
 export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
   const slots = new QuerySlots(LIMITS.searchesMax);
@@ -45,15 +50,27 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
     }
   };
 
-  return {
-    rows: (input, caller) =>
-      inSlot(input, caller, () => runQuery({ ...scopeOf(parts, input, caller), findings }, input)),
-    records: (input, caller) =>
-      inSlot(input, caller, () => findRecords({ ...scopeOf(parts, input, caller), findings }, input)),
-  };
+  const answering =
+    <Input, Page extends { readonly next?: string | undefined }>(
+      answer: (scope: QueryScope, input: Input) => Promise<Page>,
+    ) =>
+    (input: Input & Paged, caller: RequestCaller): Promise<Page> =>
+      inSlot(input, caller, async () => {
+        const [{ cursor }, level] = [input, snapshotLevelOf(input.consistency)];
+        const snapshots = level && new SearchSnapshots(parts.records, { cursor, level }, caller);
+        const scope = { ...scopeOf(parts, input, { caller, snapshots }), findings };
+        const page = await answer(scope, { ...input, cursor: positionOf(cursor) });
+        return snapshots && page.next !== undefined ? { ...page, next: snapshots.cursorAt(page.next) } : page;
+      });
+
+  return { rows: answering(runQuery), records: answering(findRecords) };
 }
 
-function scopeOf(parts: SearchSources, input: Searched, caller: RequestCaller): Omit<QueryScope, 'findings'> {
+function scopeOf(
+  parts: SearchSources,
+  input: Searched,
+  { caller, snapshots }: Pick<SearchRequest, 'caller' | 'snapshots'>,
+): Omit<QueryScope, 'findings'> {
   const { searches, catalog, matcher } = parts;
   const { prefix = '', consistency: level } = input;
   const patterns = patternsIn(input.partition);
@@ -79,10 +96,13 @@ function scopeOf(parts: SearchSources, input: Searched, caller: RequestCaller): 
     pace: () => searches.pace(caller),
     confirmations: (partition) => parts.survey.confirmations(partition, level),
     sample: (partitions, visit) => searches.sample(partitions, caller, visit),
-    search: (query, collector, options, only) =>
-      searches.search({ query, collector, level, caller, detection: { options, readings, shownName } }, () =>
-        only ? Promise.resolve(only) : listOnce(),
-      ),
+    search(query, collector, options, only) {
+      const request = { query, collector, level, caller, detection: { options, readings, shownName } };
+      // Neither the search for a warning's evidence nor one that can find nothing needs a snapshot.
+      if (only !== undefined) return searches.search(request, async () => only);
+      const { fromMs, toMs } = collector.goal.window;
+      return searches.search(fromMs > toMs ? request : { ...request, snapshots }, listOnce);
+    },
   };
 }
 

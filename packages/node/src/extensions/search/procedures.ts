@@ -14,6 +14,7 @@ import {
   TimeZoneName,
   VersionText,
 } from '../../protocol/schemas.ts';
+import { SEARCH_CURSOR_MAX } from './coordination/search-snapshots.ts';
 
 /** The names and patterns of a `partition` input, without duplicates. */
 export function patternsIn(partition: string | readonly string[]): string[] {
@@ -92,7 +93,7 @@ export const QueryInput = z.strictObject({
       z.uint32().min(1),
     )
     .optional(),
-  cursor: z.string().max(500).optional(),
+  cursor: z.string().max(SEARCH_CURSOR_MAX).optional(),
   /** The zone of time buckets, and of the query's dates without an offset. Defaults to UTC. */
   timeZone: TimeZoneName.optional(),
 });
@@ -114,7 +115,7 @@ export const QueryOutput = z.object({
 });
 export type QueryResult = z.output<typeof QueryOutput>;
 
-const errors: readonly ErrorCode[] = ['TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'];
+const errors: readonly ErrorCode[] = ['CONFLICT', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'];
 
 const policy = {
   needs: 'read',
@@ -141,7 +142,7 @@ export const search = {
     input: z.strictObject({
       ...searched,
       limit: PageLimit.default(100),
-      cursor: z.string().max(500).optional(),
+      cursor: z.string().max(SEARCH_CURSOR_MAX).optional(),
     }),
     output: PageOutput,
     errors,

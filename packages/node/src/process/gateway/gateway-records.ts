@@ -1,6 +1,7 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 
 import { decodeItems } from '@mendlog/core';
+import { unlessUnknownCall } from '@mendlog/transport/previous-release';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.ts';
 import type { Placement } from '../../peers/placement.ts';
@@ -51,6 +52,13 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
 
     head: (partition, caller = LOCAL_CALLER) =>
       nodes.forwardRead(partition, ({ batches }) => batches.head.query({ partition }, forwardedFor(caller))),
+
+    snapshotPage: (request, caller) =>
+      nodes
+        .forwardRead(request.partition, ({ transfer }) =>
+          transfer.snapshotPage.query(request, forwardedFor(caller)),
+        )
+        .catch(unlessUnknownCall),
 
     readKeys: keyReads(runtime, nodes),
     read: idReads(runtime, nodes),

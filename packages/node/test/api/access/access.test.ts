@@ -82,6 +82,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'transfer.founders': [],
   'transfer.lost': ['read'],
   'transfer.lastRecords': ['read'],
+  'transfer.snapshotPage': ['read'],
   'transfer.loadTokens': [],
   'cluster.layout': ['any'],
   'cluster.health': ['any', 'nobody'],
@@ -181,6 +182,7 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'transfer.load': { partition: partitionId, packed: encodePacked([]) },
   'transfer.tokens': { after: '' },
   'transfer.lastRecords': { partition: partitionId, after: 0 },
+  'transfer.snapshotPage': { partition: partitionId, level: 'QUORUM' },
   'transfer.founders': {},
   'transfer.lost': { partition: partitionId, range: rangeOfCounters({ from: 1, to: 1 }) },
   'transfer.loadTokens': { tokens: [] },
@@ -301,7 +303,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lastRecords|lost|founders|tokens|preview)$/.test(
+              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lastRecords|snapshotPage|lost|founders|tokens|preview)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>

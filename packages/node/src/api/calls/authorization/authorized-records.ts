@@ -99,6 +99,8 @@ export function authorizedRecords(
       await service.scan(readable(partition), range, level, caller),
     entries: async (partition, range, level, caller) =>
       await service.entries(readable(partition), range, level, caller),
+    snapshotPage: async (request, caller) =>
+      await service.snapshotPage({ ...request, partition: readable(request.partition) }, caller),
     async *tail(query, signal) {
       const allowed = { ...query, partition: readable(query.partition) };
       const { expectServed = () => {} } = identity;

@@ -31,6 +31,7 @@ import type { GroupWriter } from '../../../quorum/group-writer.ts';
 import { type CoalescingKey, coalescingRequests } from '../../../quorum/request-coalescer.ts';
 import { type RecordJson, recordJson, valueBytes } from './message.ts';
 import type { AtomicWriteJson, records } from './procedures.ts';
+import { parseCursor, snapshotPageJson } from './snapshot-cursors.ts';
 import { tailEvents } from './tail-events.ts';
 import { type WriteInput, writeAllOver } from './write-all.ts';
 
@@ -158,9 +159,16 @@ export function recordHandlers(
       return { partitionId, ...record, repaired: outcome.repaired };
     },
 
-    async entries({ partitionId, consistency, cursor, ...range }, caller) {
-      if (cursor !== undefined) range.after = cursor;
-      const { frames, next } = await service.entries(partitionId, range, consistency, caller);
+    async entries({ partitionId, consistency, cursor, after, ...rest }, caller) {
+      const { position, snapshot } = parseCursor('keys', partitionId, cursor ?? after);
+      const keys = { ...rest, after: position };
+      const whole = await snapshotPageJson(
+        service,
+        { partition: partitionId, snapshot, keys, consistency },
+        caller,
+      );
+      if (whole !== undefined) return whole;
+      const { frames, next } = await service.entries(partitionId, keys, consistency, caller);
       return { partitionId, records: frames.map(recordJson), next };
     },
 
@@ -173,13 +181,35 @@ export function recordHandlers(
 
     async scan({ partitionId, consistency, limit, reverse, cursor, ...bounds }, caller) {
       if (cursor !== undefined) bounds[reverse ? 'to' : 'from'] = cursor;
+      const { fromTime: fromMs, toTime: toMs } = bounds;
+      const first = parseCursor('versions', partitionId, bounds.from);
+      const last = parseCursor('versions', partitionId, bounds.to);
       const from =
-        bounds.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...parseRecordId(bounds.from) };
+        first.position === undefined
+          ? VERSION_LOWEST
+          : { origin: ORIGIN_LOWEST, ...parseRecordId(first.position) };
       const to =
-        bounds.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...parseRecordId(bounds.to) };
-      const time = { fromMs: bounds.fromTime, toMs: bounds.toTime };
-      const range = { from, to, limit, descending: reverse, time };
-      const page = await service.scan(partitionId, range, consistency, caller);
+        last.position === undefined
+          ? VERSION_HIGHEST
+          : { origin: ORIGIN_HIGHEST, ...parseRecordId(last.position) };
+      const [versions, { snapshot }] = [{ from, to, limit, descending: reverse }, reverse ? last : first];
+      if (
+        (fromMs ?? toMs) === undefined &&
+        (snapshot !== undefined || (bounds.from ?? bounds.to) === undefined)
+      ) {
+        const request = { partition: partitionId, snapshot, versions, consistency };
+        const whole = await snapshotPageJson(service, request, caller);
+        // An ordinary read finds out whether a partition without records exists.
+        const isBlank = whole?.records.length === 0 && (snapshot ?? whole.next) === undefined;
+        if (whole !== undefined && !isBlank) return whole;
+        if (whole !== undefined) versions.to = { counter: whole.head, origin: ORIGIN_HIGHEST };
+      }
+      const page = await service.scan(
+        partitionId,
+        { ...versions, time: { fromMs, toMs } },
+        consistency,
+        caller,
+      );
       if (!page.isKnown) throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
       const next = page.next === undefined ? undefined : formatVersion(page.next);
       return { partitionId, records: page.frames.map(recordJson), next };

@@ -16,6 +16,7 @@ import {
 import { mutation, query } from '../json-call.ts';
 import { subscription } from '../json-subscription.ts';
 import { Position, Time } from '../time-input.ts';
+import { SNAPSHOT_TEXT_MAX } from './snapshot-cursors.ts';
 import { takeTailEvent } from './tail-events.ts';
 
 const messageOfWrite = {
@@ -58,6 +59,21 @@ const Key = z
   .min(1)
   .max(LIMITS.keyBytesMax)
   .meta({ examples: ['key-1'] });
+/** A key or a record ID, or the `next` of a page, which in a serial partition also names a snapshot. */
+const KeyCursor = z
+  .string()
+  .min(1)
+  .max(LIMITS.keyBytesMax + SNAPSHOT_TEXT_MAX)
+  .meta({ examples: ['key-1'] });
+const ScanCursor = z
+  .string()
+  .max(40 + SNAPSHOT_TEXT_MAX)
+  .meta({
+    pattern: '^(0|[1-9][0-9]{0,14})(-[0-9a-f][0-9a-hjkmnp-tv-z]{12})?(~[0-9]{1,16}\\.[0-9]{1,16})?$',
+    examples: ['1'],
+  });
+/** Set if the page belongs to a snapshot: the head at which that shows the partition. */
+const head = Counter.optional();
 /** A boolean, which a query string spells out. */
 const Flag = z.union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
   error: 'expected true or false',
@@ -286,19 +302,20 @@ export const records = {
       partitionId: PartitionId,
       prefix: z.string().max(LIMITS.keyBytesMax).default(''),
       /** The listing begins after this key. */
-      after: Key.optional(),
+      after: KeyCursor.optional(),
       /** The `next` of the previous page. It replaces `after`. */
-      cursor: Key.optional(),
+      cursor: KeyCursor.optional(),
       limit: PageLimit.default(100),
       consistency: Level.optional(),
     }),
     output: z.object({
       partitionId: PartitionId,
+      head,
       records: z.array(RecordJson),
       /** The `cursor` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
       next: z.string().optional(),
     }),
-    errors: ['TOO_FEW_NODES', 'READ_TIMEOUT'],
+    errors: ['CONFLICT', 'TOO_FEW_NODES', 'READ_TIMEOUT'],
   }),
 
   read: query({
@@ -322,10 +339,10 @@ export const records = {
     input: z.strictObject({
       partitionId: PartitionId,
       /** First and last record id, both included. */
-      from: RecordIdText.optional(),
-      to: RecordIdText.optional(),
+      from: ScanCursor.optional(),
+      to: ScanCursor.optional(),
       /** The `next` of the previous page. It replaces `from`, or `to` in reverse. */
-      cursor: RecordIdText.optional(),
+      cursor: ScanCursor.optional(),
       /** Restricts the scan to records written between these times, by their coordinators' clocks. */
       fromTime: Time,
       toTime: Time,
@@ -336,11 +353,12 @@ export const records = {
     }),
     output: z.object({
       partitionId: PartitionId,
+      head,
       records: z.array(RecordJson),
       /** The `cursor` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
       next: VersionText.optional(),
     }),
-    errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
+    errors: ['NOT_FOUND', 'CONFLICT', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
   }),
 
   tail: subscription(takeTailEvent)({

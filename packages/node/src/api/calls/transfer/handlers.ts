@@ -81,6 +81,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     },
 
     lastRecords: (request, caller) => replica.serial().lastRecords(request, caller),
+    snapshotPage: (request, caller) => replica.serial().snapshotPage(request, caller),
     lost: ({ partition, range }) => findLost(replica, partition, range),
     founders: () => replica.lineage.cluster?.founders ?? [],
 

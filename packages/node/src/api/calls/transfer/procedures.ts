@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { mutation, query } from '../../../protocol/binary-call.ts';
 import { LastRecordsInput } from '../../../protocol/conditional-writes.ts';
 import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../../protocol/schemas.ts';
+import { type SnapshotPage, SnapshotRequest } from '../../../protocol/snapshot-pages.ts';
 import type { LostRun } from '../../../quorum/find-lost.ts';
 import type { LastRecords } from '../../../replica/extension-host.ts';
 
@@ -52,6 +53,8 @@ export const transfer = {
   segments: query(AtLevel.extend({ from: Counter }), READ).returns<Segments>(),
   /** Returns the records of a serial partition above a counter, as they are at one moment. */
   lastRecords: query(LastRecordsInput, READ).returns<LastRecords>(),
+  /** Returns a page of a serial partition as it was at one head. */
+  snapshotPage: query(SnapshotRequest, READ).returns<SnapshotPage | undefined>(),
   /** Returns the run of lost records at the start of a range: those of which no live replica has an intact copy. */
   lost: query(z.object({ partition: PartitionId, range: RangeShape }), READ).returns<LostRun>(),
   /**

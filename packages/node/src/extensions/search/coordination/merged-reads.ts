@@ -2,6 +2,7 @@
 
 import {
   cursorPages,
+  decodeItems,
   forEachConcurrently,
   frameCounter,
   framePutKey,
@@ -16,6 +17,7 @@ import type { CompiledQuery, Extent } from '@mendlog/query';
 import type { ReadOutcome } from '../../../protocol/record-service.ts';
 import { SCANS_MAX, type SearchParts } from './search-parts.ts';
 import type { SearchRequest } from './search-request.ts';
+import type { SearchSnapshots } from './search-snapshots.ts';
 
 interface Scan {
   readonly extent: Extent;
@@ -68,7 +70,7 @@ export class MergedReads {
   }
 
   /** Collects the matches among the partitions' keys, each once. From this call on, `search()` skips their puts. */
-  async listKeys(partitions: readonly string[]): Promise<void> {
+  async listKeys(partitions: readonly string[], snapshots?: SearchSnapshots): Promise<void> {
     const { entries, replicaFilter } = this.#parts;
     const { level, caller } = this.#request;
     if (entries === undefined) return;
@@ -76,9 +78,13 @@ export class MergedReads {
     const listings = partitions.map((partition) => [partition, new Set<number>()] as const);
     for (const listing of listings) this.listed.set(...listing);
     await forEachConcurrently(listings, concurrency, async ([partition, spans]) => {
-      for await (const { frames } of cursorPages((after) =>
-        entries(partition, { prefix: '', after, limit: LIMITS.rangesMax }, level, caller),
-      )) {
+      const pages = cursorPages(async (after) => {
+        const keys = { prefix: '', after, limit: LIMITS.rangesMax };
+        if (snapshots === undefined) return await entries(partition, keys, level, caller);
+        const { packed, next } = await snapshots.keys(partition, keys);
+        return { frames: decodeItems(packed), next };
+      });
+      for await (const { frames } of pages) {
         await replicaFilter.turn(caller);
         for (const frame of frames) spans.add(rowIndexOf(frameCounter(frame), 1));
         this.#collect(partition, frames);

@@ -11,12 +11,15 @@ import {
 import type { RequestedLevel } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import type { PartitionReadings } from './partition-readings.ts';
+import type { SearchSnapshots } from './search-snapshots.ts';
 
 export interface SearchRequest {
   readonly query: string;
   readonly collector: Collector;
   readonly level: RequestedLevel;
   readonly caller: RequestCaller;
+  /** Set if serial partitions are to be read as snapshots. */
+  readonly snapshots?: SearchSnapshots | undefined;
   /** The settings for detecting the fields and event times of log lines. */
   readonly detection: QueryContext;
 }

@@ -15,7 +15,8 @@
  * decides that the consistency level cannot be met.
  *
  * An overwrite moves a key to another segment, so the walk could miss it or count it twice. If a key may have moved,
- * the partitions with keys are searched again, with their keys taken from one listing.
+ * the partitions with keys are searched again, with their keys taken from one listing. A serial partition is searched
+ * again if it has had any write, with the keys and the appends that it had at one head (search-snapshots.ts).
  */
 
 import {
@@ -25,6 +26,7 @@ import {
   forEachConcurrently,
   framePutKey,
   type IndexRange,
+  isSerialPartition,
   LIMITS,
   packItems,
   ROW_BYTES,
@@ -51,6 +53,7 @@ import { FilterDispatch } from './filter-dispatch.ts';
 import { MergedReads } from './merged-reads.ts';
 import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.ts';
 import { compilerOf, detectionOn, type SearchRequest } from './search-request.ts';
+import { changedMeanwhile, type Ends, type SearchSnapshots } from './search-snapshots.ts';
 
 interface Span extends Row {
   /** The most segments that the span can have. */
@@ -75,6 +78,8 @@ const OUTLINE_BATCHES_MAX = 32;
 const FIRST_PASS_SEGMENTS_PER_PARTITION = 8;
 const PASS_GROWTH = 16;
 const SPANS_PER_SCAN = 8;
+/** The first may be lost to a write, and the others to trims. */
+const SNAPSHOT_ATTEMPTS_MAX = 5;
 
 export class SearchRun {
   readonly #parts: SearchParts;
@@ -95,6 +100,74 @@ export class SearchRun {
 
   /** Passes the matches in the partitions to the collector, and resolves to those partitions that exist. */
   async search(partitions: readonly string[]): Promise<string[]> {
+    const { snapshots } = this.#request;
+    const serial = snapshots === undefined ? [] : partitions.filter(isSerialPartition);
+    if (snapshots === undefined || serial.length === 0) return await this.#searchLatest(partitions);
+    const existing = new Set([
+      ...(await this.#searchLatest(partitions.filter((name) => !isSerialPartition(name)))),
+      ...(await this.#searchSnapshots(serial, snapshots)),
+    ]);
+    return partitions.filter((name) => existing.has(name));
+  }
+
+  async #searchSnapshots(partitions: readonly string[], snapshots: SearchSnapshots): Promise<string[]> {
+    const { collector } = this.#request;
+    let before = await snapshots.ends(partitions);
+    for (let attempt = 1; attempt <= SNAPSHOT_ATTEMPTS_MAX; attempt++) {
+      snapshots.begin(before);
+      const isAtHeads = (ends: Ends) =>
+        [...ends].every(([name, { head }]) => head === snapshots.headOf(name));
+      const isLatest = attempt === 1 && isAtHeads(before);
+      const fork = collector.fork();
+      const run = new SearchRun(this.#parts, { ...this.#request, collector: fork, level: snapshots.level });
+      const existing = await (isLatest
+        ? run.#searchLatest(partitions)
+        : run.#searchAt(partitions, snapshots));
+      const after = await snapshots.ends(partitions);
+      const isTrimmed = [...after].some(([name, { trimmedTo }]) => trimmedTo !== before.get(name)?.trimmedTo);
+      // @mutation query-sees-later-writes
+      if (!isTrimmed && (!isLatest || isAtHeads(after))) {
+        const { collected } = fork;
+        if (collected.kind === 'hits') snapshots.returned(collected.hits);
+        collector.merge(collected);
+        return existing;
+      }
+      before = after;
+    }
+    throw changedMeanwhile('a serial partition was trimmed again and again');
+  }
+
+  /** Searches serial partitions as they were at their heads. Appends never change, so only keys need the owner. */
+  async #searchAt(partitions: readonly string[], snapshots: SearchSnapshots): Promise<string[]> {
+    const outlined = await this.#outlineSpans(partitions);
+    await this.#merged.listKeys(partitions, snapshots);
+    const [keyless, others]: [Span[], Extent[]] = [[], []];
+    for (const [i, partition] of partitions.entries()) {
+      const head = snapshots.headOf(partition);
+      // Replicas filter only whole segments.
+      const lastSegment = { from: segmentCounters(rowIndexOf(head + 1, 0)).from, to: head };
+      others.push({
+        partition,
+        counters: outlined[i] ? lastSegment : { from: 1, to: head },
+        times: ALL_TIME,
+      });
+      for (const span of outlined[i] ?? []) {
+        const counters = { ...span.counters, to: Math.min(span.counters.to, lastSegment.from - 1) };
+        if (counters.from > counters.to) continue;
+        const isHeldHere = span.isHeldHere && counters.to === span.counters.to;
+        if (this.#merged.listed.get(partition)?.has(span.index)) others.push({ ...span, counters });
+        else keyless.push({ ...span, isHeldHere, rest: [counters] });
+      }
+    }
+    await this.#searchInPasses(keyless);
+    const { collector } = this.#request;
+    await this.#merged.search(
+      others.filter((one) => one.counters.from <= one.counters.to && collector.wants(one)),
+    );
+    return this.#existingOf(partitions);
+  }
+
+  async #searchLatest(partitions: readonly string[]): Promise<string[]> {
     const { collector } = this.#request;
     const outlined = await this.#outlineSpans(partitions);
     const unknown = partitions.filter((_, i) => outlined[i] === undefined);
@@ -108,6 +181,10 @@ export class SearchRun {
     await this.#searchInPasses(spans.filter(({ hasKeys }) => !hasKeys));
     const keyed = spans.filter(({ hasKeys }) => hasKeys);
     if (keyed.length > 0) collector.merge((await this.#searchKeyed(keyed)).collected);
+    return this.#existingOf(partitions);
+  }
+
+  #existingOf(partitions: readonly string[]): string[] {
     return partitions.filter(
       (name) => this.#existing.has(name) || this.#merged.known.has(name) || this.#parts.catalog.exists(name),
     );

@@ -39,15 +39,72 @@ test('import: sets the time zone and log format, or stops before it has changed 
   expect(await client.partition('berlin').details()).toMatchObject({ timeZone: 'Europe/Berlin', records: 1 });
 }, 60_000);
 
+test('import: a copy gets all options, and its keys expire as those of the source do', async () => {
+  await using source = await BareCluster.start(2);
+  await using target = await BareCluster.start(1);
+  const options = {
+    replicationFactor: 2,
+    consistency: 'ALL',
+    waitFor: 'audit',
+    retention: { maxAgeMs: 3000 },
+  } as const;
+  const [from, to] = [source.client('n1'), target.client('n1')];
+  await from.createPartition('codes', options);
+  await from.partition('codes').put('ann', 4711);
+  const lines = [await exported(from, 'codes')];
+  const { warnings } = await importIntoCluster(to, lines, { into: 'codes@serial', retention: true });
+  expect(warnings).toEqual(['codes@serial has 1 replicas instead of 2']);
+  const copy = to.partition('codes@serial');
+  expect(await copy.details()).toMatchObject({ ...options, replicationFactor: 1, records: 1 });
+  await expect.poll(() => copy.get('ann'), { timeout: 20_000 }).toBeUndefined();
+}, 60_000);
+
+test('import: asks before a retention deletes records, and resumes with it', async () => {
+  await using cluster = await BareCluster.start(1, { retention: { intervalMs: 3_600_000 } });
+  const client = cluster.client('n1');
+  const exportOf = async (name: string, maxRecords: number) => {
+    await client.createPartition(name, { retention: { maxRecords } });
+    await client.partition(name).appendAll([1, 2, 3]);
+    return await exported(client, name);
+  };
+  const [within, beyond] = [await exportOf('within', 3), await exportOf('beyond', 2)];
+  const retentionAfter = async (text: string, into: string, how: object = {}) => {
+    await importIntoCluster(client, [text], { into, ...how });
+    return (await client.partition(into).details())?.retention;
+  };
+  const choice = /--retention.*--no-retention.*nothing was imported/;
+  for (let i = 0; i < 2; i++) expect(await retentionAfter(within, 'plain')).toEqual({ maxRecords: 3 });
+  for (const [into, how, retention] of [
+    ['accepted', { retention: true }, { maxRecords: 2 }],
+    ['allowed', { allowExpired: true }, { maxRecords: 2 }],
+    ['left-out', { retention: false }, undefined],
+    ['kept', { keepOptions: true }, undefined],
+  ] as const) {
+    await expect(retentionAfter(beyond, into)).rejects.toThrow(choice);
+    expect(await retentionAfter(beyond, into, how)).toEqual(retention);
+  }
+
+  await expect(retentionAfter(within.replace(/.*"end".*\n/, ''), 'resumed')).rejects.toThrow('truncated');
+  expect(await retentionAfter(within, 'resumed')).toEqual({ maxRecords: 3 });
+
+  await client.partition('used').append('its own');
+  await expect(retentionAfter(within, 'used')).rejects.toThrow(choice);
+  await client.createPartition('own', { retention: { maxAgeMs: 60_000 } });
+  expect(await retentionAfter(within, 'own')).toEqual({ maxAgeMs: 60_000 });
+  expect(await retentionAfter(within, 'own', { retention: true })).toEqual({ maxRecords: 3 });
+}, 60_000);
+
 test('export and import: a stopped single node keeps the options', async () => {
   await using cluster = await withLogs(await BareCluster.start(1));
+  const retention = { maxAgeMs: 3_600_000 };
+  await cluster.client('n1').partition('app').update({ retention });
   await cluster.stopAll();
   const [data, file] = [cluster.dataDirOf('n1'), cluster.dataDirOf('export')];
   await runMendlog(['export', '--data', data, '--partition', 'app', '--to', file]);
   expect(await runMendlog(['import', file, '--data', data, '--into', 'copy'])).toMatchObject({ status: 0 });
   await cluster.start('n1');
   const copy = cluster.client('n1').partition('copy');
-  expect(await copy.details()).toMatchObject({ ...OPTIONS, records: 1 });
+  expect(await copy.details()).toMatchObject({ ...OPTIONS, retention, records: 1 });
   expect(await copy.update({ timeZone: 'UTC' })).toMatchObject({ timeZone: 'UTC' });
 }, 60_000);
 

@@ -183,7 +183,9 @@ export function addTransferCommands(program: Command): void {
     .option('--into <name>', 'import under another partition name')
     .option('--overwrite', 'overwrite existing keys with the exported values')
     .option('--allow-expired', 'import records although retention may delete them at once')
-    .option('--keep-options', "keep the target's time zone and log format, instead of those in the export")
+    .option('--keep-options', "keep the target's options, instead of those in the export")
+    .option('--retention', 'apply the retention in the export, even if it deletes records')
+    .option('--no-retention', 'leave out the retention in the export, so that expired records stay')
     .option(
       '--backups <location>',
       "leave out the erased records that have receipts with the cluster's backups",

@@ -19,6 +19,7 @@ export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions
   readonly overwrite?: boolean;
   readonly allowExpired?: boolean;
   readonly keepOptions?: boolean;
+  readonly retention?: boolean;
   readonly backups?: string;
 }
 
@@ -28,13 +29,14 @@ export async function runImport(
   signal: AbortSignal,
 ): Promise<number> {
   const printer = new MessagePrinter(process.stderr);
-  const { partition, into, overwrite, allowExpired, keepOptions, backups } = options;
+  const { partition, into, overwrite, allowExpired, keepOptions, retention, backups } = options;
   const how = {
     partition,
     into,
     overwrite,
     allowExpired,
     keepOptions,
+    retention,
     receipts: backups === undefined ? undefined : savedReceipts({ backups, signal }),
     onProgress: (count: number) => printer.progress(`${counted(count, 'record')} read`),
   };

@@ -86,13 +86,6 @@ export class PartitionLoader {
     }
   }
 
-  async clusterSize(): Promise<Pick<FittingOptions, 'nodes' | 'replicationFactor'>> {
-    const { nodes, replicationFactor } = await this.#calls.call('', (call) =>
-      call.cluster.layout.query(undefined),
-    );
-    return { nodes: nodes.length, replicationFactor: Math.min(replicationFactor, nodes.length) };
-  }
-
   /** Creates a partition, or leaves it as it is if it exists. */
   async create(partition: string, options: PartitionOptions): Promise<void> {
     await this.#calls.retried(() =>
@@ -186,7 +179,7 @@ function undecided(partition: string, { cause }: ExpiredRecords): MendlogError {
  * unable to provide the partition's replicas or consistency level.
  */
 export function fittedOptions(
-  { name, options }: BackedUpPartition,
+  { name, options }: Pick<BackedUpPartition, 'name' | 'options'>,
   { retention, warnings, ...cluster }: FittingOptions,
 ): PartitionOptions | undefined {
   if (options === undefined) return undefined;

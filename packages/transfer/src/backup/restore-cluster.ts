@@ -120,7 +120,7 @@ class Restore {
     await restoreReceipts(parts);
 
     const fitting = {
-      ...(await this.#loader.clusterSize()),
+      ...(await this.#calls.clusterSize()),
       retention: this.#options.retention,
       warnings: this.#warnings,
     };

@@ -119,7 +119,7 @@ export async function restorePartition(
     target: into,
   });
   const { replicationFactor, ...settings } =
-    fittedOptions(backedUp, { ...(await loader.clusterSize()), retention, warnings }) ?? {};
+    fittedOptions(backedUp, { ...(await calls.clusterSize()), retention, warnings }) ?? {};
   await loader.create(into, { replicationFactor, waitFor: marker, retention: UNLIMITED });
   const created = expectOwn(await target.describe());
   if (created.head > created.trimmedTo && created.trimmedTo < backedUp.trimmedTo)

@@ -25,6 +25,11 @@ export class ClusterCalls {
     return this.retried(() => this.once(partition, send));
   }
 
+  async clusterSize(): Promise<{ readonly nodes: number; readonly replicationFactor: number }> {
+    const { nodes, replicationFactor } = await this.call('', (call) => call.cluster.layout.query(undefined));
+    return { nodes: nodes.length, replicationFactor: Math.min(replicationFactor, nodes.length) };
+  }
+
   /** Rejects with FORBIDDEN, and says why, if the client has only a token. Changes nothing. */
   expectSecret(): Promise<void> {
     return this.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [] }));

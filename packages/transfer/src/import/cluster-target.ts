@@ -17,15 +17,16 @@ import {
   packItems,
   putKey,
 } from '@mendlog/core';
+import type { SettingsPatch } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, importedUntilKey, type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Segment } from '@mendlog/node';
 import { ExpiredRecords } from '../backup/expired-records.ts';
 import { ClusterCalls } from '../cluster/cluster-calls.ts';
 import { batchesOf, loadFrames } from '../cluster/load-frames.ts';
 import { PartitionSource } from '../cluster/partition-source.ts';
+import type { OptionsState } from './exported-options.ts';
 import type { ImportOptions } from './import-lines.ts';
 import type { Holdings, ImportTarget } from './import-rules.ts';
-import { lacksOptions, type ReadingOptions } from './reading-options.ts';
 
 /** An upper bound on the time to store one batch, including all its retries. */
 const BATCH_MS_MAX = 300_000;
@@ -58,15 +59,17 @@ export class ClusterTarget implements ImportTarget {
     this.#held = new PartitionSource(this.#calls, partition);
   }
 
-  async adoptOptions(source: ReadingOptions): Promise<void> {
-    const partition = this.partition;
+  async optionsState(): Promise<OptionsState> {
     await this.#calls.expectSecret();
+    const { options, head, trimmedTo } = await this.#held.describe();
+    return { options, hasRecords: head > trimmedTo, ...(await this.#calls.clusterSize()) };
+  }
+
+  async setOptions(patch: SettingsPatch, replicationFactor?: number): Promise<void> {
     await this.#calls.retried(async () => {
-      const { options, head, trimmedTo } = await this.#held.describe();
-      if (!lacksOptions({ partition, options, hasRecords: head > trimmedTo }, source)) return;
-      await (options === undefined
-        ? this.#client.createPartition(partition, source)
-        : this.#keys.update(source));
+      if ((await this.#held.describe()).options === undefined)
+        await this.#client.createPartition(this.partition, { replicationFactor });
+      if (Object.values(patch).some((value) => value !== undefined)) await this.#keys.update(patch);
     });
   }
 

@@ -3,17 +3,15 @@ import { checkPartitionName, type ErasedRecord, LIMITS, MendlogError } from '@me
 import { type Chunks, decodedInput } from '@mendlog/node/decoded-input';
 import { readHeader, readLine } from '../offline/export-format.ts';
 import { malformed, type NumberedLine, numberedLines } from '../offline/line-splitter.ts';
+import { ExportedOptions, type OptionChoices } from './exported-options.ts';
 import { ImportRules, type ImportTarget, type RuleOptions } from './import-rules.ts';
-import { readingOptionsOf } from './reading-options.ts';
 import { SourceErasures } from './source-erasures.ts';
 
-export interface ImportOptions extends RuleOptions {
+export interface ImportOptions extends RuleOptions, OptionChoices {
   /** The partition that the export must contain. */
   readonly partition?: string | undefined;
   /** The partition to store the records in. Defaults to the one that was exported. */
   readonly into?: string | undefined;
-  /** Leaves the target's `timeZone` and `logFormat` as they are. By default, it must end up with those of the source. */
-  readonly keepOptions?: boolean | undefined;
   /**
    * Yields further erased records of the exported partition, which are left out. Pass the result of `savedReceipts()`
    * from `mendlog/transfer`.
@@ -29,6 +27,7 @@ export const IMPORT_OPTIONS = {
   overwrite: true,
   allowExpired: true,
   keepOptions: true,
+  retention: true,
   receipts: true,
   onProgress: true,
 } as const;
@@ -47,7 +46,7 @@ export interface ImportResult {
   readonly trimmedTo: number;
   /** Always 0, except in the `details` of an error: the fence up to which new records were left out. */
   readonly fencedTo: number;
-  /** Set if the import left out erased records, or could not check for them. */
+  /** Set if the import left out erased records, could not check for them, or changed one of the source's options. */
   readonly warnings?: readonly string[];
 }
 
@@ -59,6 +58,7 @@ class ImportBatch {
   readonly partition: string;
   readonly rules: ImportRules;
   readonly erasures: SourceErasures;
+  readonly options: ExportedOptions;
   #frames: Uint8Array[] = [];
   #bytes = 0;
   /** Records added so far, including the current batch. */
@@ -66,9 +66,10 @@ class ImportBatch {
   /** Records in flushed batches. */
   applied = 0;
 
-  constructor(partition: string, rules: ImportRules, erasures: SourceErasures) {
-    this.partition = partition;
-    this.rules = rules;
+  constructor(target: ImportTarget, how: RuleOptions, erasures: SourceErasures) {
+    this.partition = target.partition;
+    this.rules = new ImportRules(target, how);
+    this.options = new ExportedOptions(target);
     this.erasures = erasures;
   }
 
@@ -81,7 +82,9 @@ class ImportBatch {
   }
 
   async apply(): Promise<void> {
-    await this.rules.store(await this.erasures.filter(this.#frames));
+    const frames = await this.erasures.filter(this.#frames);
+    this.options.expectKept(frames);
+    await this.rules.store(frames);
     this.applied = this.records;
     this.#frames = [];
     this.#bytes = 0;
@@ -95,7 +98,7 @@ class ImportBatch {
 export async function importLines(
   chunks: Chunks,
   open: (partition: string, head: number) => ImportTarget,
-  { partition: expected, into, keepOptions, receipts, onProgress, ...how }: ImportOptions,
+  { partition: expected, into, receipts, onProgress, ...how }: ImportOptions,
 ): Promise<ImportResult> {
   if (into !== undefined) checkPartitionName(into);
   let batch: ImportBatch | undefined;
@@ -118,9 +121,12 @@ export async function importLines(
           target: partition,
           receipts,
         });
-        batch = new ImportBatch(partition, new ImportRules(target, how), erasures);
-        const reading = keepOptions ? undefined : readingOptionsOf(options);
-        if (reading !== undefined) await target.adoptOptions(reading);
+        batch = new ImportBatch(
+          target,
+          { ...how, allowExpired: how.allowExpired || how.retention },
+          erasures,
+        );
+        await batch.options.begin(options, how);
         continue;
       }
       const content = read(line, readLine);
@@ -143,15 +149,17 @@ export async function importLines(
         last + 1,
         `the end marker is missing: the export is truncated after ${batch.records} records`,
       );
+    await batch.options.end();
   } catch (cause) {
     throw batch === undefined ? cause : unfinished(cause, batch.applied);
   }
   onProgress?.(batch.records);
+  const warnings = [...batch.options.warnings, ...(batch.erasures.outcome().warnings ?? [])];
   return expectComplete({
     partition: batch.partition,
     records: batch.records,
     ...batch.rules.outcome(),
-    ...batch.erasures.outcome(),
+    ...(warnings.length > 0 && { warnings }),
   });
 }
 

@@ -20,7 +20,7 @@ import {
 } from '@mendlog/core';
 import type { Retention } from '@mendlog/core/extensions';
 import type { ExpiredRecords } from '../backup/expired-records.ts';
-import type { ReadingOptions } from './reading-options.ts';
+import type { OptionsTarget } from './exported-options.ts';
 import type { SourceReader } from './source-erasures.ts';
 
 /** What a partition holds of the records and keys of one batch. */
@@ -38,12 +38,9 @@ export interface Holdings {
 }
 
 /** The partition that an import writes to. */
-export interface ImportTarget extends SourceReader {
-  readonly partition: string;
+export interface ImportTarget extends SourceReader, OptionsTarget {
   /** Whether the partition is also on nodes that the import cannot ask. */
   readonly hasUnseenNodes: boolean;
-  /** Gives the partition the source's options. Rejects like `lacksOptions()`. */
-  adoptOptions(source: ReadingOptions): Promise<void>;
   /** Splits frames into the batches that the other methods take. */
   batchesOf(frames: readonly Uint8Array[]): Iterable<readonly Uint8Array[]>;
   holdings(records: readonly LogRecord[]): Promise<Holdings>;

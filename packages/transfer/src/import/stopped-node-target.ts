@@ -18,7 +18,7 @@ import {
   readFrame,
   type Version,
 } from '@mendlog/core';
-import { type CatalogSlot, updatedEntry } from '@mendlog/core/cluster';
+import { type CatalogSlot, type SettingsPatch, updatedEntry } from '@mendlog/core/cluster';
 import {
   CONSUMERS_PARTITION,
   expectNotBallots,
@@ -30,9 +30,9 @@ import type { Chunks } from '@mendlog/node/decoded-input';
 import { ExpiredRecords } from '../backup/expired-records.ts';
 import { hasOtherNodes, type MemberStore } from '../offline/other-nodes.ts';
 import { recordPages } from '../offline/record-pages.ts';
+import type { OptionsState } from './exported-options.ts';
 import { IMPORT_OPTIONS, type ImportOptions, type ImportResult, importLines } from './import-lines.ts';
 import type { Holdings, ImportTarget, RuleOptions } from './import-rules.ts';
-import { lacksOptions, type ReadingOptions } from './reading-options.ts';
 
 /**
  * A store to import into. If it has a cluster layout, the import checks it for other nodes, which may hold newer values
@@ -91,24 +91,33 @@ class StoppedNodeTarget implements ImportTarget {
     store.lineage?.noteImport(partition);
   }
 
+  async optionsState(): Promise<OptionsState> {
+    const [store, partition] = [this.#store, this.partition];
+    const slot = store.catalog().find((entry) => entry.partition === partition);
+    const hasRecords = store.head(partition) > store.trimmedTo(partition);
+    // A member of a cluster changes no options, so they need not be fitted to it.
+    const nodes = hasOtherNodes(store) ? Number.POSITIVE_INFINITY : 1;
+    return { options: slot?.exists ? slot.options : undefined, hasRecords, nodes, replicationFactor: nodes };
+  }
+
   /** Commits the options to the catalog, which a node may do alone only if it is the whole cluster. */
-  async adoptOptions(source: ReadingOptions): Promise<void> {
+  async setOptions(patch: SettingsPatch, replicationFactor?: number): Promise<void> {
     const [store, partition] = [this.#store, this.partition];
     const slots = store.catalog();
     const slot = slots.find((entry) => entry.partition === partition);
-    const hasRecords = store.head(partition) > (store.summary(partition)?.trimmedTo ?? 0);
-    if (!lacksOptions({ partition, options: slot?.options, hasRecords }, source)) return;
     if (hasOtherNodes(store) || slot?.accepted !== undefined)
       throw new MendlogError(
         'BAD_CONFIG',
-        `only the running cluster can give ${partition} the options ${JSON.stringify(source)}: import with --cluster (importIntoCluster), or leave them out with --keep-options (keepOptions)`,
+        `only the running cluster can give ${partition} the options of the export: import with --cluster (importIntoCluster), or leave them out with --keep-options (keepOptions)`,
       );
     const clock = slots.reduce(
       (highest, { version, promised }) => Math.max(highest, version.counter, promised?.counter ?? 0),
       0,
     );
     const version = { counter: clock + 1, origin: this.#origin };
-    await store.putCatalogEntries([{ partition, version, ...updatedEntry(slot, source), chosen: true }]);
+    const entry = updatedEntry(slot, patch);
+    const options = { ...entry.options, ...(replicationFactor && { replicationFactor }) };
+    await store.putCatalogEntries([{ partition, version, ...entry, options, chosen: true }]);
   }
 
   batchesOf(frames: readonly Uint8Array[]): Iterable<readonly Uint8Array[]> {

@@ -8,8 +8,8 @@
  *   {"version":"10-0k3v9x2m7q1ab","timeMs":1764115200003,"append":{"id":"00..0f","attempt":0},"value":""}
  *   {"end":true,"records":4}
  *
- * The header of a partition with a time zone or log format has `"format":2` and `options`. Other exports keep format 1,
- * which earlier releases read.
+ * The header has the partition's `options`, if it has any. Its format is the lowest that can hold them, so that earlier
+ * releases read it if they can: 1 has none, and 2 only a time zone and a log format.
  *
  * Values are base64-encoded. A file without the end marker (the last line) is truncated.
  */
@@ -23,17 +23,23 @@ import {
   parseRecordId,
 } from '@mendlog/core';
 import { LOG_FORMAT_LENGTHS_MAX, type PartitionOptions } from '@mendlog/core/cluster';
+import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { z } from 'zod';
-import { readingOptionsOf } from '../import/reading-options.ts';
 
-const FORMAT = 2;
+const FORMAT = 3;
 const Count = z.int().min(0);
 
 const formatPart = (name: keyof typeof LOG_FORMAT_LENGTHS_MAX) =>
   z.string().min(1).max(LOG_FORMAT_LENGTHS_MAX[name]).optional();
 
 const Options = z.strictObject({
+  replicationFactor: z.int().min(1).optional(),
+  consistency: z.enum(CONSISTENCY_LEVELS).optional(),
+  retention: z
+    .strictObject({ maxAgeMs: Count.optional(), maxRecords: Count.optional(), maxBytes: Count.optional() })
+    .optional(),
+  waitFor: z.string().optional(),
   timeZone: z.string().min(1).max(64).optional(),
   logFormat: z
     .strictObject({
@@ -73,13 +79,16 @@ export interface PartitionHeader {
   readonly partition: string;
   readonly head: number;
   readonly trimmedTo: number;
-  /** Only the time zone and the log format are exported. */
   readonly options?: PartitionOptions | undefined;
 }
 
-export function headerLine({ partition, head, trimmedTo, options: all }: PartitionHeader): string {
-  const options = readingOptionsOf(all);
-  return lineOf({ mendlog: 'partition', format: options ? FORMAT : 1, partition, head, trimmedTo, options });
+export function headerLine({ partition, head, trimmedTo, options = {} }: PartitionHeader): string {
+  const formats = Object.entries(options).map(([name, value]) => {
+    if (value === undefined) return 1;
+    return name === 'timeZone' || name === 'logFormat' ? 2 : FORMAT;
+  });
+  const format = Math.max(1, ...formats);
+  return lineOf({ mendlog: 'partition', format, partition, head, trimmedTo, ...(format > 1 && { options }) });
 }
 
 export function recordLine(frame: Uint8Array): string {
@@ -105,13 +114,15 @@ export function readHeader(line: string): PartitionHeader {
       'MALFORMED',
       'an export has one record per line and begins with {"mendlog":"partition"',
     );
-  const { format, partition, head, trimmedTo, options } = checked(Header, parsed(line));
-  if (format !== 1 && format !== FORMAT) {
+  const header = parsed(line);
+  const { format } = checked(Header.pick({ format: true }).loose(), header);
+  if (format < 1 || format > FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
       `the export has format ${format}, but this version of Mendlog supports formats 1 to ${FORMAT}`,
     );
   }
+  const { partition, head, trimmedTo, options } = checked(Header, header);
   checkPartitionName(partition);
   return { partition, head, trimmedTo, options };
 }

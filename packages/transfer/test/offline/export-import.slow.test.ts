@@ -371,7 +371,7 @@ describe('import', () => {
   test('import: a later format and another partition are refused before anything is applied', async () => {
     await using opened = newStore('memory');
     const text = [HEADER, ONE, TWO, END].join('\n');
-    await expect(importPartition(opened.store, [text.replace('"format":1', '"format":3')])).rejects.toEqual(
+    await expect(importPartition(opened.store, [text.replace('"format":1', '"format":4')])).rejects.toEqual(
       expect.objectContaining({ code: 'FORMAT_UNKNOWN' }),
     );
     await expect(importPartition(opened.store, [text], { partition: 'q' })).rejects.toEqual(

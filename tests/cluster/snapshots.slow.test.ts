@@ -134,7 +134,6 @@ test('whole reads: each is a snapshot beside transfers that never pause', async 
       '--cluster',
       url,
       '--json',
-      '-p',
       name,
       '* | fields balance | limit 100000',
     ]);

@@ -39,10 +39,20 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['a replica is not blamed for noticing first that a node is cut off (I24)', 'degraded', 560_588_218],
     ['hints for a node that is gone do not keep another from leaving (I16)', 'serial', 11_000_724],
     ['a full disk that has missed a change fails no scan with its own error (I8)', 'serial', 11_001_589],
+    ['a store is not compared while a corrupt row has interrupted a command (I22)', 'storage', 418_589_666],
   ] as const)('simulator: %s', async ([, simulation, seed]) => {
     const found: unknown[] = [];
     await runOnThreads([seed], { threads: 1, simulation }, ({ violations }) => void found.push(violations));
     expect(found).toEqual([[]]);
+  });
+
+  test('simulator: a restore may decide a proposal that the undone history had replaced (I35)', async () => {
+    const [script, found] = [
+      'a restore decides a proposal that was replaced, unless a backup has its successor',
+      [] as unknown[],
+    ];
+    await runOnThreads([1, 2], { threads: 1, script }, ({ violations }) => void found.push(violations));
+    expect(found).toEqual([[], []]);
   });
 
   test('simulator: calls and healing make progress during one lasting fault of each kind (I24)', async () => {

@@ -11,7 +11,7 @@
  *   I39  a listing or a whole scan is the state between two writes, at some moment of the call
  *   I41  of the attempts of a modify(), only the last is stored, and only once
  */
-import { decodeFrame, formatVersion } from '@mendlog/core';
+import { decodeFrame, equalBytes, formatVersion } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
@@ -123,22 +123,27 @@ export class SerialMonitor {
   }
 
   /**
-   * Call this before a restore. The returned function says whether the versions of a scan after it are the partition's
-   * state at a head between two writes. The takeover may have added a batch that was in doubt at the time of a backup.
+   * Whether the versions of a scan after a restore are the partition's state at a head between two writes. `stored` are the
+   * records of the restored disks. The takeover may have added a batch that was in doubt at the time of a backup, even one
+   * that was later given up, and whose versions went to other records.
    */
-  rewinding(): (head: number, found: readonly string[]) => boolean {
-    const before = [...this.#log()];
-    return (head, found) => {
-      const added = this.#log().slice(before.length);
-      const from = Math.min(...added.map(({ counter }) => counter));
-      const log = [...before.filter(({ counter }) => counter < from), ...added];
-      const names = new Set(log.flatMap(({ counter, record }) => (counter <= head ? record.name : [])));
-      const isCut = this.#calls.some(
-        ({ versions = [] }) => new Set(versions.map((one) => names.has(formatVersion(one)))).size > 1,
-      );
-      log.sort((a, b) => a.counter - b.counter);
-      return !isCut && isStateAt(head, log, { found, keys: undefined, trimmedTo: 0 });
-    };
+  isInHistory(head: number, found: readonly string[], stored: readonly LedgerRecord[]): boolean {
+    const added = stored
+      .filter(({ frame }) => !this.#log().some(({ record }) => equalBytes(record.frame, frame)))
+      .map(entryOf);
+    const from = Math.min(...added.map(({ counter }) => counter));
+    const kept = this.#log().filter(({ counter }) => counter < from && counter <= head);
+    const [names, values] = [
+      new Set(kept.map(({ record }) => record.name)),
+      new Set(added.map(({ value }) => value)),
+    ];
+    const isCut = this.#calls.some(
+      ({ versions = [], writes }) =>
+        new Set(versions.map((one) => names.has(formatVersion(one)))).size > 1 ||
+        new Set(writes.flatMap(({ value }) => (value === null ? [] : values.has(value)))).size > 1,
+    );
+    const log = [...kept, ...added].sort((a, b) => a.counter - b.counter);
+    return !isCut && isStateAt(head, log, { found, keys: undefined, trimmedTo: 0 });
   }
 
   checkEnd(): void {
@@ -276,16 +281,8 @@ export class SerialMonitor {
   }
 
   #log(): readonly LogEntry[] {
-    for (const record of this.#ledger.all(this.#partition).slice(this.#entries.length)) {
-      const { key = null, value } = decodeFrame(record.frame);
-      this.#entries.push({
-        record,
-        key,
-        value: record.isTombstone ? null : Buffer.from(value).toString(),
-        counter: record.version.counter,
-        arrival: this.#entries.length,
-      });
-    }
+    for (const record of this.#ledger.all(this.#partition).slice(this.#entries.length))
+      this.#entries.push(entryOf(record, this.#entries.length));
     return this.#entries;
   }
 
@@ -302,6 +299,12 @@ export class SerialMonitor {
   #violated(invariant: string, message: string): void {
     this.#cluster.world.violated(invariant, `${this.#partition}: ${message}`, this.#partition);
   }
+}
+
+function entryOf(record: LedgerRecord, arrival: number): LogEntry {
+  const { key = null, value } = decodeFrame(record.frame);
+  const text = record.isTombstone ? null : Buffer.from(value).toString();
+  return { record, key, value: text, counter: record.version.counter, arrival };
 }
 
 /** Whether a call's conditions hold just before the counter `first`. A trimmed record may count as absent. */

@@ -24,7 +24,6 @@ export async function checkRestore(
   const [name = ''] = scenario.partitions;
   const monitor = monitors.serial.get(name);
   if (monitor === undefined) throw new TypeError(`${name} is not serial`);
-  const isInHistory = monitor.rewinding();
   // A proposal that the undone history had replaced may now be decided, under the version of a record that is gone.
   const ledger = new RecordLedger(world);
   for (const record of monitors.ledger.all(name))
@@ -54,7 +53,7 @@ export async function checkRestore(
   if (!(await world.eventually('I16', unrecovered))) return;
   const head = await retried(() => partition.head());
   const found = await retried(scan);
-  if (!isInHistory(head, found)) {
+  if (!monitor.isInHistory(head, found, ledger.all(name))) {
     const { losses } = await retried(() => client.cluster.losses());
     const ranges = losses.flatMap(({ partitions }) => partitions);
     if (mayHaveHole && ranges.some(({ partitionId, fromId }) => partitionId === name && fromId === null))

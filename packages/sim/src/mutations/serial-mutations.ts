@@ -198,6 +198,13 @@ const BUGS: readonly Mutation[] = [
     script: 'a register that moves keeps the batch that is not yet published',
   },
   {
+    name: 'restored-proposal-published',
+    breaks: 'a takeover after a restore publishes a proposal beside the batch that has replaced it',
+    change: { value: 'false' },
+    invariants: ['I35'],
+    script: 'a restore decides a proposal that was replaced, unless a backup has its successor',
+  },
+  {
     name: 'published-over-gap',
     breaks: 'a takeover publishes a batch although the records before it are lost',
     change: { condition: 'false' },

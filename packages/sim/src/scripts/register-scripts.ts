@@ -1,5 +1,13 @@
 /** Scripts of a serial partition's register: its move in an upgrade, and restores that set it apart from the records. */
-import { decodePacked, draftOf, encodeDrafts, encodeFrame, packItems, type Version } from '@mendlog/core';
+import {
+  decodePacked,
+  draftOf,
+  encodeDrafts,
+  encodeFrame,
+  packItems,
+  rangeOfCounters,
+  type Version,
+} from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
   ballotsOf,
@@ -24,6 +32,7 @@ import {
   refusePublishing,
   refuseStores,
   SERIAL,
+  startRivals,
   startSerial,
   TRIMMED_SERIAL,
 } from './serial-steps.ts';
@@ -49,6 +58,25 @@ export const REGISTER_SCRIPTS: Scripts = {
     const endRefusal = refusePublishing(s, 'b', 'lost');
     for (const value of ['lost first', 'lost second']) await expectOk(client.write(append(value)));
     await restore(endRefusal, ballotsOf(SERIAL));
+  },
+
+  async 'a restore decides a proposal that was replaced, unless a backup has its successor'(world) {
+    const { s, atA, atB, endFaults } = await startRivals(world);
+    const endRefusal = refuseStores(s, 'bc', (input) => mentions(input, 'replaced'));
+    required((await atA.write(append('replaced'))).outcome === 'unknown', 'the proposal was decided');
+    const backups = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
+    await expectOk(atB.write(append('successor')));
+    // With every other seed, a's backup has the record, which a scan brings it, but not the later ballot.
+    if (world.seed % 2 === 1) {
+      await s.node('a').replica.records.scan(SERIAL, rangeOfCounters({ from: 1, to: 9 }), 'ALL');
+      await s.sleep(300);
+      backups.set('a', snapshotOf(world, s.machine('a')));
+    }
+    endRefusal();
+    endFaults();
+    await checkRestore(s, ({ id }) => required(backups.get(id), `${id} has no backup`), {
+      mayHaveHole: false,
+    });
   },
 
   async 'a hole that a restore of all nodes leaves is reported'(world) {

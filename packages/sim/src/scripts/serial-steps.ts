@@ -59,6 +59,8 @@ interface Rivals {
   readonly s: ScriptedCluster;
   readonly atA: SerialClient;
   readonly atB: SerialClient;
+  /** Lets b connect to a, and the replicas heal. */
+  endFaults(): void;
   /** Has a take the partition over, heals the replicas, and checks everything. */
   end(): Promise<void>;
 }
@@ -77,15 +79,18 @@ export async function startRivals(world: World, settings: Settings = {}): Promis
   await s.sleep(4000);
   required(await atB.get('key'), 'b does not answer');
   await expectOk(atA.write(append('at a')));
-  const end = async (): Promise<void> => {
-    required(await atA.head(), 'a has not taken over');
+  const endFaults = (): void => {
     endSplit();
     endRefusal();
+  };
+  const end = async (): Promise<void> => {
+    required(await atA.head(), 'a has not taken over');
+    endFaults();
     await s.sleep(3000);
     await s.repair('a', atA.partition.name);
     await s.checkAll();
   };
-  return { s, atA, atB, end };
+  return { s, atA, atB, endFaults, end };
 }
 
 export function mentions(input: unknown, text: string): boolean {

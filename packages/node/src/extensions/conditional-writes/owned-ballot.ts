@@ -11,8 +11,10 @@
  */
 import {
   encodeItems,
+  equalBytes,
   frameCounter,
   frameTimeMs,
+  itemsOf,
   type Loaded,
   MendlogError,
   NOTHING_LOADED,
@@ -83,9 +85,12 @@ export class OwnedBallot {
     const ballot = await ports.registers.takeOver(partition);
     // @mutation takeover-drops-batch
     // @mutation takeover-restamps
-    const found = ballot.found ?? emptyBatch(0);
+    const proposed = ballot.found ?? emptyBatch(0);
     // A lost batch may be on any replica, and its counters must not be used again.
     let storedHead = await ports.readHead(partition, ballot.isLost ? 'ALL' : undefined);
+    // @mutation restored-proposal-published
+    const isVoid = await isReplacedInLog(ports, partition, { proposed, storedHead });
+    const found = isVoid ? { ...proposed, runs: [], keys: [] } : proposed;
     if (isAheadOf(found, storedHead))
       storedHead = Math.max(storedHead, Math.min(found.head, await ports.readWatermark(partition)));
     const state = {
@@ -294,6 +299,24 @@ export class OwnedBallot {
   #publishRecords({ runs }: BatchState): Promise<unknown> {
     return Promise.all(runs.map((run) => this.#ports.publish(run, 'QUORUM')));
   }
+}
+
+/**
+ * Whether the log has another record in the place of a proposal. After a restore of all nodes, one backup may have the
+ * batch that replaced it, although none has that batch's ballot.
+ */
+async function isReplacedInLog(
+  ports: OwnerPorts,
+  partition: string,
+  { proposed, storedHead }: { readonly proposed: BatchState; readonly storedHead: number },
+): Promise<boolean> {
+  const { head, runs, isImported, checkedRestoreMs } = proposed;
+  const isRestored = ports.restores().at(-1)?.fromMs !== checkedRestoreMs;
+  if (!isRestored || isImported || storedHead <= head || storedHead > headAfter(proposed)) return false;
+  const [last] = (await ports.readPage(partition, { from: storedHead, to: storedHead })) ?? [];
+  return (
+    last !== undefined && !runs.some((run) => [...itemsOf(run)].some((frame) => equalBytes(frame, last)))
+  );
 }
 
 function keysAreShared(ports: OwnerPorts): Pick<BatchState, 'sharedKeysUntilMs'> {

@@ -148,10 +148,32 @@ test('erase: a filter with a warning fails without a match too, but an erasure c
     expect([await erase(filter), await erase(filter)], filter).toEqual([0, 0]);
     expect(await client.erase('app', filter)).toMatchObject({ erased: 0, isComplete: true });
   }
-  for (const filter of ['emial:=ann@example.com', 'login and ann@example.com', 'pin:1234']) {
+  await refused('user:=ann@example.com');
+  for (const filter of ['customer:=bob', 'customer:in(bob)', 'customer:>5', 'user:=bob customer:*'])
+    await refused(filter);
+  for (const filter of [
+    'address:=ann@example.com',
+    'emial:=ann@example.com',
+    'login and ann@example.com',
+    'pin:1234',
+  ]) {
     await refused(filter);
     expect(await erase(filter), filter).toBe(1);
   }
   expect(await erase('email:=ann@example.com')).toBe(0);
   expect(await cluster.contents('app')).toHaveLength(1);
+}, 120_000);
+
+test('erase: the command deletes dead letters, and fails if an import has left a copy', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const { version } = await client.partition('app').append('hunter2');
+  await client.partition('failed').put(`app/mailer/${version}`, 'hunter2');
+  await run(cluster, 'mendlog export --cluster $MENDLOG_CLUSTER --partition app > app.jsonl');
+  await run(cluster, 'mendlog import --cluster $MENDLOG_CLUSTER --into copy app.jsonl');
+  expect(await run(cluster, 'mendlog erase app hunter2 --yes')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('the same records in copy'),
+  });
+  expect((await client.query('*', 'hunter2 | fields _partition')).rows).toEqual([{ _partition: 'copy' }]);
 }, 120_000);

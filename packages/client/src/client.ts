@@ -151,8 +151,8 @@ export interface Client extends AsyncDisposable {
   /**
    * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Safe to
    * repeat. Rejects with BAD_REQUEST if the filter is empty, has pipes or draws a warning,
-   * with NOT_FOUND if a name or pattern matches no partition, and with CONFLICT if keys match, after erasing the other
-   * matches. That error's `details.keys` lists them, and `details.partitions` the partition of each.
+   * with NOT_FOUND if a name or pattern matches no partition, and with CONFLICT if keys match or other copies are left,
+   * after erasing the rest. That error's `details` has the `keys`, the partition of each in `partitions`, and `copies`.
    */
   erase(
     partitions: string | readonly string[],

@@ -1,6 +1,6 @@
 /** For the other packages of Mendlog. Not a public API. */
 
-export { checkEraseFilter, noMatchWarning, substringFilterOf } from './admin/erase.ts';
+export { checkEraseFilter, eraseVersions, noMatchWarning, substringFilterOf } from './admin/erase.ts';
 export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.ts';
 export type { NodePool } from './connections/node-pool.ts';
 export { putDeadLetter } from './consumers/dead-letter.ts';

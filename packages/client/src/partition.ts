@@ -36,7 +36,7 @@ import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
 import { uidOf } from '@mendlog/transport/record-uid';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import { type EraseOptions, eraseVersions, expectNoKeys } from './admin/erase.ts';
+import { type EraseOptions, eraseWithCopies } from './admin/erase.ts';
 import type { PartitionAdmin } from './admin/partition-admin.ts';
 import type { UpdateOptions } from './admin/partition-options.ts';
 import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from './admin/partition-options.ts';
@@ -567,15 +567,13 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Erases up to 1,000 appended records by their versions. No quorum read returns them afterwards, and no repair brings
-   * them back. Their bytes stay on disk until `client.cluster.wipe()`. Needs the permissions `administer` and `read`.
-   * Safe to repeat. Rejects with CONFLICT if some are puts, after erasing the others.
+   * Erases up to 1,000 appended records by their versions, and deletes their dead letters. No quorum read returns them
+   * afterwards, and no repair brings them back. Their bytes stay on disk until `client.cluster.wipe()`. Needs the
+   * permissions `administer` and `read`. Safe to repeat. Rejects with CONFLICT if some are puts or have other copies,
+   * after erasing the rest.
    */
   async erase(versions: readonly string[], options: EraseOptions = {}): Promise<Erasure> {
-    const result = await eraseVersions(this.#options.pool, this.name, versions, options);
-    const keys = result.keys.map((key) => ({ partition: this.name, key }));
-    if (!options.dryRun) expectNoKeys(result.erased.length, keys);
-    return result;
+    return await eraseWithCopies(this.#options.pool, this.name, versions, options);
   }
 
   /** Removes all records and options. A later write recreates the partition. Rejects like `update()`. */

@@ -29,3 +29,25 @@ export function refusalOfProtocols(listed: string, who: string): MendlogError | 
   const why = `${who} runs a release before ff76e69, which does not work with later ones: upgrade it (docs/upgrade.md)`;
   return new MendlogError('UNREACHABLE', why, { details: { refused: 'release' } });
 }
+
+/**
+ * Makes a call that ff76e69 lacks on one server after another, until one knows it. Resolves to undefined if none does.
+ * `pickOther` returns a server that was tried if there is no other.
+ */
+export async function callUpgraded<Server, Result>(
+  first: Server,
+  pickOther: (tried: readonly Server[]) => Server | undefined,
+  send: (server: Server) => Promise<Result>,
+): Promise<Result | undefined> {
+  const tried: Server[] = [];
+  for (let server: Server | undefined = first; server && !tried.includes(server); server = pickOther(tried)) {
+    try {
+      return await send(server);
+    } catch (thrown) {
+      if (!(thrown instanceof MendlogError && /^unknown (query|mutation) /.test(thrown.message)))
+        throw thrown;
+      tried.push(server);
+    }
+  }
+  return undefined;
+}

@@ -1,7 +1,13 @@
 /** The ways to tell `mendlog erase` what to erase: a filter, versions, unreadable records, and saved receipts. */
 
 import { bytesCodec, type Client, type ErasedMatches, type EraseMatchesOptions } from '@mendlog/client';
-import { checkEraseFilter, noMatchWarning, poolOf, substringFilterOf } from '@mendlog/client/internal';
+import {
+  checkEraseFilter,
+  eraseVersions,
+  noMatchWarning,
+  poolOf,
+  substringFilterOf,
+} from '@mendlog/client/internal';
 import {
   chunksOf,
   decodeFrame,
@@ -21,7 +27,7 @@ import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
 import { counted } from '../terminal/format-numbers.ts';
 import { warn } from '../terminal/standard-error.ts';
 
-export type Erased = Pick<ErasedMatches, 'erased' | 'keys' | 'isComplete'>;
+export type Erased = Pick<ErasedMatches, 'erased' | 'keys' | 'copies' | 'isComplete'>;
 
 export interface EraseTarget {
   /** Prints what would be erased. Resolves to the number of records, if that is known. */
@@ -90,7 +96,7 @@ export function matchesOf(names: string, filter: string): EraseTarget {
       // The first pass may have removed a field. The warning about that must not fail the search after the wipe.
       const left =
         passes++ === 0 ? undefined : await client.erase(patterns, filter, { ...options, dryRun: true });
-      return left?.erased === 0 ? left : await client.erase(patterns, filter, options).catch(keysLeft);
+      return left?.erased === 0 ? left : await client.erase(patterns, filter, options).catch(leftovers);
     },
   };
 }
@@ -117,7 +123,10 @@ export function versionsOf(name: string, versions: readonly string[]): EraseTarg
       client
         .partition(name)
         .erase(versions, { signal, onReceipt })
-        .then(({ erased, isComplete }) => ({ erased: erased.length, keys: [], isComplete }), keysLeft),
+        .then(
+          ({ erased, isComplete }) => ({ erased: erased.length, keys: [], copies: [], isComplete }),
+          leftovers,
+        ),
   };
 }
 
@@ -146,12 +155,13 @@ export function unreadableIn(name: string): EraseTarget {
         );
       let [erased, isComplete] = [0, found.keys.length === 0];
       for (const versions of chunksOf(found.versions, LIMITS.erasedVersionsMax)) {
-        const result = await client.partition(name).erase(versions, { signal, onReceipt });
+        // Any other copy is the last intact one, and stays.
+        const result = await eraseVersions(poolOf(client), name, versions, { signal, onReceipt });
         erased += result.erased.length;
         for (const { version } of result.erased) erasedBefore.add(version);
         isComplete &&= result.isComplete;
       }
-      return { erased, keys: found.keys.map((key) => ({ partition: name, key })), isComplete };
+      return { erased, keys: found.keys.map((key) => ({ partition: name, key })), copies: [], isComplete };
     },
   };
 }
@@ -162,18 +172,30 @@ export function receiptsIn(backups: string): EraseTarget {
       warn(`This erases the records of all receipts in ${backups}.`);
       return undefined;
     },
-    erase: async (client, { signal }) => ({
-      ...(await reapplyReceipts(client, { backups, signal })),
-      keys: [],
-    }),
+    erase: (client, { signal }) =>
+      reapplyReceipts(client, { backups, signal }).then(
+        (result) => ({ ...result, keys: [], copies: [] }),
+        leftovers,
+      ),
   };
 }
 
-/** Returns the result of an erasure that has left keys, which the command lists after the wipe. Throws other errors. */
-function keysLeft(thrown: unknown): Erased {
-  const { erased, keys, partitions } = toMendlogError(thrown).details;
-  if (typeof erased !== 'number' || !Array.isArray(keys) || !Array.isArray(partitions)) throw thrown;
-  return { erased, keys: keys.map((key, i) => ({ partition: partitions[i], key })), isComplete: false };
+/** Returns the result of an erasure that has left keys or copies, which the command lists after the wipe. Throws other errors. */
+function leftovers(thrown: unknown): Erased {
+  const { erased, keys, partitions, copies } = toMendlogError(thrown).details;
+  if (
+    typeof erased !== 'number' ||
+    !Array.isArray(keys) ||
+    !Array.isArray(partitions) ||
+    !Array.isArray(copies)
+  )
+    throw thrown;
+  return {
+    erased,
+    keys: keys.map((key, i) => ({ partition: partitions[i], key })),
+    copies,
+    isComplete: false,
+  };
 }
 
 /** Rejects with NOT_FOUND unless the partition has an eraser for each version, as after an interrupted run. */

@@ -132,6 +132,8 @@ async function eraseAndWipe(
   const onReceipt =
     backups === undefined ? undefined : (receipt: EraseReceipt) => saveReceipt(receipt, { backups, signal });
   using bar = new Progress('records');
+  // Copies in other partitions are found only while their records are still stored.
+  const copies = new Set<string>();
   for (let [erased, wipes] = [0, 0]; ; wipes++) {
     const pass = await target.erase(client, {
       signal,
@@ -140,26 +142,30 @@ async function eraseAndWipe(
     });
     bar.clear();
     erased += pass.erased;
+    for (const partition of pass.copies) copies.add(partition);
     const isWiped = wipes > 0 && pass.erased === 0;
-    if (isWiped || !options.wipe || wipes === WIPES_MAX)
-      return { erased, keys: pass.keys, isComplete: pass.isComplete, isWiped };
+    const isComplete = pass.isComplete && copies.size === 0;
+    const result = { erased, keys: pass.keys, copies: [...copies], isComplete, isWiped };
+    if (isWiped || !options.wipe || wipes === WIPES_MAX) return result;
     warn(`Erased ${counted(erased, 'record')}. Wiping ...`);
     await wipeWithProgress(client, options, signal).catch((thrown: unknown) => {
-      for (const line of remarksOn({ ...pass, isWiped }, { ...options, wipe: false })) warn(line);
+      for (const line of remarksOn(result, { ...options, wipe: false })) warn(line);
       throw thrown;
     });
   }
 }
 
 function* remarksOn(
-  { keys, isComplete, isWiped }: Erased & { isWiped: boolean },
+  { keys, copies, isComplete, isWiped }: Erased & { isWiped: boolean },
   { wipe, backups }: EraseCommandOptions,
 ): Generator<string> {
   if (keys.length > 0)
     yield 'These keys were not erased. Remove them with mendlog delete, and run this again:';
-  else if (!isComplete)
-    yield 'A replica did not respond, and may hold more: run this again when all nodes are up and can write.';
+  else if (!isComplete && copies.length === 0)
+    yield 'A replica did not respond, and may hold more: run this again when all nodes are up, upgraded and can write.';
   for (const { partition, key } of keys) yield `  ${partition} ${JSON.stringify(key)}`;
+  if (copies.length > 0)
+    yield `An import or restore has left the same records in ${copies.join(', ')}: erase them there too.`;
   if (!wipe) yield 'The bytes stay on the nodes until you run mendlog wipe.';
   else if (!isWiped)
     yield 'Matching records are still being written, and the latest are not wiped: stop their source, and run this again.';

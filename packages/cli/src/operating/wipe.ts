@@ -10,7 +10,7 @@ export interface WipeCommandOptions extends ClusterOptions {
 }
 
 export const UNREACHED_COPIES =
-  'Older backups, exports, mirrors, snapshots, the disks of removed nodes and dead letters in other partitions keep their bytes.';
+  'Older backups, exports, mirrors, snapshots and the disks of removed nodes keep their bytes.';
 
 export async function runWipe(options: WipeCommandOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);
@@ -20,7 +20,7 @@ export async function runWipe(options: WipeCommandOptions, signal: AbortSignal):
       ? `${JSON.stringify(status)}\n`
       : 'No node holds a value that was removed before the wipe began.\n',
   );
-  process.stderr.write(`${UNREACHED_COPIES}\n`);
+  process.stderr.write(`${UNREACHED_COPIES} So do the dead letters of records that were not erased.\n`);
   return 0;
 }
 

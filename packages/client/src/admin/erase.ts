@@ -11,10 +11,11 @@ import {
 } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import type { Erasure } from '@mendlog/node';
-import { describeFilter, parsePipeline, type QueryResult, quote } from '@mendlog/query';
+import { describeFilter, fieldUse, parsePipeline, type QueryResult, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.ts';
 import type { Searches } from '../reads/search.ts';
+import { callForErasure, ERASE_TIMEOUT_MS, Leftovers } from './erase-leftovers.ts';
 import type { ChangeOptions } from './partition-options.ts';
 
 /**
@@ -55,8 +56,13 @@ export interface ErasedMatches {
    */
   readonly keys: readonly { readonly partition: string; readonly key: string }[];
   /**
-   * Whether all matches were erased. False if `keys` is not empty, or if a replica did not respond and may hold further
-   * matches.
+   * The partitions that were not named, but have some of the same records after an import or restore. Only a dry run
+   * resolves with any, as with `keys`.
+   */
+  readonly copies: readonly string[];
+  /**
+   * Whether all matches were erased. False if `keys` or `copies` is not empty, or if a replica did not respond and may
+   * hold further matches or copies.
    */
   readonly isComplete: boolean;
   /** The partitions that were searched. */
@@ -74,15 +80,13 @@ type Match = Readonly<Record<'_partition' | '_version', string>>;
 const OPTIONS = { signal: true, dryRun: true, onReceipt: true } as const;
 const ERASE_NAMES = namesOf<EraseOptions>(OPTIONS);
 const MATCHES_NAMES = namesOf<EraseMatchesOptions>({ ...OPTIONS, onProgress: true });
-/** The timeout of an erase request. It is long because the nodes may have to decode a block for each record. */
-const TIMEOUT_MS = 120_000;
-const KEYS_MAX = 1000;
 /** With this many partitions that have matches, the warnings of all partitions count. */
 const MATCHING_PARTITIONS_MAX = 100;
 
-export async function eraseVersions(
+/** Erases records and their dead letters. Rejects with CONFLICT if keys or other copies are left. */
+export async function eraseWithCopies(
   pool: NodePool,
-  partitionId: string,
+  partition: string,
   given: readonly string[],
   options: EraseOptions,
 ): Promise<Erasure> {
@@ -92,11 +96,30 @@ export async function eraseVersions(
       'BAD_REQUEST',
       `erase takes an array of up to ${LIMITS.erasedVersionsMax} versions`,
     );
-  const [{ signal, onReceipt }, versions] = [options, [...given]];
+  const versions = [...given];
+  if (options.dryRun || versions.length === 0) return await eraseVersions(pool, partition, versions, options);
+  const [left, records] = [new Leftovers(pool, [partition], options), new Map([[partition, versions]])];
+  await left.removeCopies(records);
+  const result = await eraseVersions(pool, partition, versions, options);
+  for (const key of result.keys) left.addKey(partition, key);
+  // A consumer may have written a dead letter meanwhile.
+  await left.removeCopies(records);
+  left.expectNone(result.erased.length);
+  return { ...result, isComplete: result.isComplete && left.isComplete };
+}
+
+/** Erases up to 1,000 records, and does not look for copies. */
+export async function eraseVersions(
+  pool: NodePool,
+  partitionId: string,
+  versions: string[],
+  options: EraseOptions,
+): Promise<Erasure> {
+  const { signal, onReceipt } = options;
   const send = (dryRun: boolean | undefined): Promise<Erasure> =>
     untilAborted(signal, () =>
       pool.request(partitionId, ({ call }) =>
-        call.erasure.erase.mutate({ partitionId, versions, dryRun }, { signal, timeoutMs: TIMEOUT_MS }),
+        call.erasure.erase.mutate({ partitionId, versions, dryRun }, { signal, timeoutMs: ERASE_TIMEOUT_MS }),
       ),
     );
   if (onReceipt === undefined || options.dryRun) return await send(options.dryRun);
@@ -109,18 +132,6 @@ export async function eraseVersions(
   const reported = new Set(planned.map(({ version }) => version));
   await report(result.erased.filter(({ version }) => !reported.has(version)));
   return result;
-}
-
-/** Throws CONFLICT if an erasure has left keys. In its details, `partitions` has the partition of each of `keys`. */
-export function expectNoKeys(erased: number, left: ErasedMatches['keys']): void {
-  if (left.length === 0) return;
-  const why = 'the appended records are erased, but those in details.keys are not: remove them with delete()';
-  const details = {
-    erased,
-    keys: left.map(({ key }) => key),
-    partitions: left.map(({ partition }) => partition),
-  };
-  throw new MendlogError('CONFLICT', why, { details });
 }
 
 /** Throws BAD_REQUEST for a filter that has pipes, or is empty and so would match every record. */
@@ -169,7 +180,7 @@ function refusal(warnings: readonly string[], remedy: string): MendlogError {
 
 /**
  * Throws BAD_REQUEST if a filter that matches nothing was probably misread. An erasure can itself cause warnings, as when
- * it removes a field. So a partition that had one is excused, unless the filter has a mistake and its text may be left.
+ * it removes a field. So a filter is excused if records were erased by the same fields, unless its text may be left.
  */
 async function expectNothingMissed(
   { pool, searches }: Parts,
@@ -184,24 +195,34 @@ async function expectNothingMissed(
 ): Promise<void> {
   const occurs = async (other: string): Promise<boolean> =>
     (await searches.query(patterns, other, { limit: 1, signal })).rows.length > 0;
-  const [literal, wider] = [literalFilterOf(filter), substringFilterOf(filter)?.wider];
+  const [literal, simple] = [literalFilterOf(filter), substringFilterOf(filter)];
   const remedy = 'run mendlog wipe if the records are already erased';
   if (literal !== undefined && (await occurs(literal))) throw refusal([noMatchWarning(filter)], remedy);
   const warnings = all === undefined ? [] : await warningsOf(searches, patterns, filter, signal);
   if (warnings.length === 0) return;
-  if (mistakes === undefined || (wider !== undefined && !(await occurs(wider))))
-    for (const partition of partitions)
-      if ((await eraseVersions(pool, partition, [], { dryRun: true, signal })).hasReceipts !== false) return;
+  // After a mistake, any occurrence of the text counts. Otherwise, only the whole value of another field does.
+  const left = simple && (mistakes === undefined ? `*${quote(JSON.stringify(simple.text))}*` : simple.wider);
+  const fields = fieldsOf(filter);
+  if (left === undefined ? mistakes === undefined : !(await occurs(left)))
+    for (const partitionId of partitions)
+      if (
+        await callForErasure(pool, signal, (call) =>
+          call.erasedFields.has.query({ partitionId, fields }, { signal }),
+        )
+      )
+        return;
   throw refusal(warnings, remedy);
 }
 
 /** If a filter searches for a single text or field value, returns a wider filter that finds it anywhere in a record. */
-export function substringFilterOf(text: string): { wider: string; isPlainText: boolean } | undefined {
+export function substringFilterOf(
+  text: string,
+): { text: string; wider: string; isPlainText: boolean } | undefined {
   const { filter } = parsePipeline(text);
   if (filter.kind === 'text')
-    return { wider: `*${quote(filter.text)}*`, isPlainText: filter.field === undefined };
+    return { text: filter.text, wider: `*${quote(filter.text)}*`, isPlainText: filter.field === undefined };
   if (filter.kind !== 'compare' || filter.operator !== '=') return undefined;
-  return { wider: `*${quote(filter.value)}*`, isPlainText: false };
+  return { text: filter.value, wider: `*${quote(filter.value)}*`, isPlainText: false };
 }
 
 /** Returns a filter that finds the text of a filter as it is, unless that is how it was read or it has quotes. */
@@ -216,6 +237,10 @@ export function noMatchWarning(text: string): string {
   const reading = `nothing matches the filter, which was read as: ${describeFilter(filter)}`;
   const literal = literalFilterOf(text);
   return literal === undefined ? reading : `${reading}; to find it as one piece of text, write ${literal}`;
+}
+
+function fieldsOf(filter: string): readonly string[] {
+  return fieldUse(parsePipeline(filter)).read;
 }
 
 function matchesAll(filter: ReturnType<typeof parsePipeline>['filter']): boolean {
@@ -268,23 +293,39 @@ export async function eraseMatches(
     const doubts = await warningsOf(searches, patterns, filter, how.signal);
     if (doubts.length > 0) throw refusal(doubts, 'erase by version');
   }
-  const keys: ErasedMatches['keys'][number][] = [];
-  for (let [erased, isComplete] = [0, true]; ;) {
-    // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.
-    const next = page.next === undefined ? undefined : pageAt(page.next);
-    next?.catch(() => {});
-    const byPartition = groupValues(page.rows, (row) => [row._partition, row._version]);
-    for (const [partition, versions] of byPartition) {
-      const result = await eraseVersions(pool, partition, versions, how);
-      erased += result.erased.length;
-      isComplete &&= result.isComplete;
-      keys.push(...result.keys.slice(0, KEYS_MAX - keys.length).map((key) => ({ partition, key })));
-      onProgress?.(erased);
+  const [left, noted, fields] = [new Leftovers(pool, partitions, how), new Set<string>(), fieldsOf(filter)];
+  let erased = 0;
+  const erasePages = async (first: typeof page): Promise<void> => {
+    for (let page: typeof first | undefined = first; page !== undefined;) {
+      // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.
+      const next: Promise<typeof first> | undefined = page.next === undefined ? undefined : pageAt(page.next);
+      next?.catch(() => {});
+      const byPartition = groupValues(page.rows, (row) => [row._partition, row._version]);
+      if (byPartition.size > 0) await left.removeCopies(byPartition);
+      for (const [partitionId, versions] of byPartition) {
+        if (!how.dryRun && !noted.has(partitionId))
+          await callForErasure(pool, how.signal, (call) =>
+            call.erasedFields.add.mutate({ partitionId, fields }),
+          );
+        noted.add(partitionId);
+        const result = await eraseVersions(pool, partitionId, versions, how);
+        erased += result.erased.length;
+        left.isComplete &&= result.isComplete || result.keys.length > 0;
+        for (const key of result.keys) left.addKey(partitionId, key);
+        onProgress?.(erased);
+      }
+      page = await next;
     }
-    if (next === undefined) {
-      if (!how.dryRun) expectNoKeys(erased, keys);
-      return { erased, keys, isComplete: isComplete && consistency === 'ALL', partitions, warnings };
-    }
-    page = await next;
+  };
+  await erasePages(page);
+  // Keys of an earlier page may have been dead letters of the records of a later one.
+  if (!how.dryRun && page.next !== undefined && left.keys.length > 0) {
+    left.forgetKeys();
+    await erasePages(await pageAt(undefined));
   }
+  await left.removeCopies(new Map(), filter);
+  if (!how.dryRun) left.expectNone(erased);
+  const { keys, copies } = left;
+  const isComplete = left.isComplete && consistency === 'ALL' && keys.length + copies.length === 0;
+  return { erased, keys, copies, isComplete, partitions, warnings };
 }

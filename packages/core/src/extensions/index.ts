@@ -64,7 +64,11 @@ export {
   checkConsumerName,
   checkDeadLetter,
   deadLetterKey,
+  deadLetterPrefixes,
   importedUntilKey,
+  isCutInDeadLetters,
+  type NamedOriginal,
+  originalsNamedBy,
   RECEIPT_PREFIX,
   RESTRICTION_PREFIX,
 } from './consumers/consumer-names.ts';

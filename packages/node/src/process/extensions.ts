@@ -19,7 +19,7 @@ import type { Consumers } from '../extensions/consumers/start.ts';
 import { startConsumers } from '../extensions/consumers/start.ts';
 import { authorizedErasure, erasureOnGateway } from '../extensions/erasure/handlers.ts';
 import { erasureCalls } from '../extensions/erasure/peer-calls.ts';
-import { erasure } from '../extensions/erasure/procedures.ts';
+import { erasedFields, erasure } from '../extensions/erasure/procedures.ts';
 import { startErasure } from '../extensions/erasure/start.ts';
 import { idempotencyCalls } from '../extensions/idempotency/peer-calls.ts';
 import { startIdempotency } from '../extensions/idempotency/start.ts';
@@ -57,6 +57,7 @@ export type JsonCalls = {
 
 export const binaryCalls: BinaryCalls = {
   leases,
+  erasedFields,
   peer: {
     ...idempotencyCalls,
     ...consumerCalls,
@@ -67,7 +68,11 @@ export const binaryCalls: BinaryCalls = {
   },
 };
 
-export type BinaryCalls = { readonly leases: typeof leases; readonly peer: PeerCalls };
+export type BinaryCalls = {
+  readonly leases: typeof leases;
+  readonly erasedFields: typeof erasedFields;
+  readonly peer: PeerCalls;
+};
 
 type PeerCalls = typeof idempotencyCalls &
   typeof consumerCalls &
@@ -108,7 +113,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
   const conditions = startConditions(host, idempotency, consumers, ports.settings.retention);
   const retention = startRetention(host, ports.settings.retention, consumers.limit);
   const search = startSearch(host, ports);
-  const erasure = startErasure(host, conditions.conditions, { ...ports, ...search });
+  const erasure = startErasure(host, conditions.conditions, { ...ports, search });
   return {
     consumers,
     retention,
@@ -116,7 +121,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
       ...consumers.handlers,
       retention: retention.handlers,
       search: search.handlers,
-      erasure: erasure.handlers,
+      ...erasure.handlers,
     },
     peerHandlers: {
       ...idempotency.peerHandlers,

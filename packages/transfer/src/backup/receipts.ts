@@ -17,6 +17,7 @@ import {
   namesOf,
   parseRecordId,
   readFrame,
+  toMendlogError,
   type Version,
   versionAfter,
   victimOf,
@@ -74,8 +75,8 @@ export function savedReceipts(options: ReceiptLocation): (partition: string) => 
 
 /**
  * Erases the records of all saved receipts again, as is needed after all nodes were restored from node backups or
- * snapshots. Rejects with NOT_FOUND if there is no receipt, and with BACKUP_INVALID if one is corrupt, after it has
- * applied the others.
+ * snapshots. Rejects with NOT_FOUND if there is no receipt. After applying the others, it rejects with BACKUP_INVALID if
+ * one is corrupt, and like `partition.erase()` if copies are left.
  */
 export async function reapplyReceipts(
   client: Client,
@@ -85,16 +86,21 @@ export async function reapplyReceipts(
   const { backups, s3, signal } = options;
   using store = await openStore(backups, s3);
   let [receipts, erased, isComplete] = [0, 0, true];
+  let conflict: unknown;
   for await (const { partition, records } of receiptsIn(store, RECEIPTS, signal)) {
     receipts++;
     if ((await client.partition(partition).details({ signal })) === undefined) continue;
-    const result = await client.partition(partition).erase(
-      records.map(({ version }) => version),
-      { signal },
-    );
-    erased += result.erased.length;
-    isComplete &&= result.isComplete;
+    const versions = records.map(({ version }) => version);
+    try {
+      const result = await client.partition(partition).erase(versions, { signal });
+      erased += result.erased.length;
+      isComplete &&= result.isComplete;
+    } catch (thrown) {
+      if (toMendlogError(thrown).code !== 'CONFLICT') throw thrown;
+      conflict ??= thrown;
+    }
   }
+  if (conflict !== undefined) throw conflict;
   if (receipts === 0) throw new MendlogError('NOT_FOUND', `${store.location} has no receipts`);
   return { erased, isComplete };
 }

@@ -53,3 +53,41 @@ export function deadLetterKey(
   const own = key === undefined ? [] : [[...key].slice(0, KEY_CHARACTERS_MAX).join('')];
   return [partition, consumer, version, ...own].join('/');
 }
+
+/** A record that the key of a dead letter names. */
+export interface NamedOriginal {
+  /** The partitions that it may be in, because a consumer leaves out the prefix of its token. */
+  readonly partitions: readonly string[];
+  readonly version: string;
+}
+
+const NAMED_ORIGINAL = /([\w.@-]+)\/[\w.-]+\/([1-9]\d{0,14}-[0-9a-f][0-9a-hjkmnp-tv-z]{12})(?:\/|$)/gy;
+
+/**
+ * Returns the records of which a key in the partition `holder` may be the dead letter. There are several for the dead
+ * letter of a dead letter, and none for a key of another form.
+ */
+export function originalsNamedBy(holder: string, key: string): NamedOriginal[] {
+  const prefixes = new Set<string>();
+  let outer = holder;
+  return Array.from(key.matchAll(NAMED_ORIGINAL), ([, name = '', version = '']) => {
+    for (const prefix of tokenPrefixesOf(outer)) prefixes.add(prefix);
+    outer = name;
+    return { partitions: Array.from(prefixes, (prefix) => prefix + name), version };
+  });
+}
+
+/** Returns the texts with which the keys of a partition's dead letters can begin. */
+export function deadLetterPrefixes(partition: string): string[] {
+  return tokenPrefixesOf(partition).map((prefix) => `${partition.slice(prefix.length)}/`);
+}
+
+/** Whether the dead letters of a record have only the beginning of this key in their own. */
+export function isCutInDeadLetters(key: string): boolean {
+  return [...key].length > KEY_CHARACTERS_MAX;
+}
+
+/** The beginnings of a partition's name that can be the prefix of a token, including the empty one. */
+function tokenPrefixesOf(partition: string): string[] {
+  return ['', ...Array.from(partition.matchAll(/[._-]/g), ({ index }) => partition.slice(0, index + 1))];
+}

@@ -43,6 +43,37 @@ export const ErasureShape = z.object({
 /** The result of erasing records of one partition by their versions. */
 export type Erasure = z.infer<typeof ErasureShape>;
 
+export const CopiesInput = z.strictObject({
+  /** The partitions that are erased from, each with the versions of its records. There may be 1,000 versions in all. */
+  sources: z
+    .array(EraseInput.omit({ dryRun: true }))
+    .max(LIMITS.searchPartitionsMax)
+    .refine(
+      (all) => all.reduce((sum, { versions }) => sum + versions.length, 0) <= LIMITS.erasedVersionsMax,
+      {
+        error: `expected at most ${LIMITS.erasedVersionsMax} versions in all`,
+      },
+    )
+    .refine((all) => new Set(all.map(({ partitionId }) => partitionId)).size === all.length, {
+      error: 'expected each partition only once',
+    }),
+  /** Also lists the dead letters of these partitions that match this filter, and whose records are gone. */
+  filter: z.string().optional(),
+  /** Deletes nothing. */
+  dryRun: z.boolean().optional(),
+});
+export type CopiesRequest = z.output<typeof CopiesInput>;
+
+export const CopiesLeftShape = z.object({
+  /** The first 1,000 dead letters that were kept, because their records are gone and cannot be compared with them. */
+  keys: z.array(z.object({ partitionId: PartitionId, key: z.string() })),
+  /** The other partitions that have one of the records under the same version, as after an import or restore. */
+  partitions: z.array(PartitionId),
+  /** Whether every partition could be searched. */
+  isComplete: z.boolean(),
+});
+export type CopiesLeft = z.output<typeof CopiesLeftShape>;
+
 const NodeWipeShape = z.object({
   node: NodeId,
   state: z.enum(['waiting', 'wiping', 'wiped', 'failed']),

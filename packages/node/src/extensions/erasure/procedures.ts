@@ -3,7 +3,9 @@ import { BALLOTS_NAMES } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation } from '../../api/calls/json-call.ts';
 import { WRITE_ERRORS } from '../../api/calls/records/procedures.ts';
-import { EraseInput, ErasureShape, WipeShape } from './messages.ts';
+import { mutation as binaryMutation, query as binaryQuery } from '../../protocol/binary-call.ts';
+import { PartitionId } from '../../protocol/schemas.ts';
+import { CopiesInput, CopiesLeftShape, EraseInput, ErasureShape, WipeShape } from './messages.ts';
 
 export const erasure = {
   /** Erases records by version. A token needs `read` on the partition as well as `administer`. */
@@ -21,6 +23,19 @@ export const erasure = {
     errors: [...WRITE_ERRORS, 'NOT_FOUND', 'READ_TIMEOUT'],
   }),
 
+  /** Needs the same permissions on the sources as `erase`, and none on the partitions of their dead letters. */
+  copies: mutation({
+    at: 'POST /api/erase-copies',
+    summary: 'Delete the dead letters of records and list their other copies, before erasing them',
+    needs: 'administer',
+    route: 'any node',
+    scope: 'custom',
+    audit: ({ sources, dryRun }) => (dryRun === true ? undefined : { partitions: sources.length }),
+    input: CopiesInput,
+    output: CopiesLeftShape,
+    errors: WRITE_ERRORS,
+  }),
+
   wipe: mutation({
     at: 'POST /api/wipe',
     summary: 'Remove the bytes of removed records from all nodes; repeat it while it returns a cursor',
@@ -34,4 +49,13 @@ export const erasure = {
     }),
     output: WipeShape,
   }),
+};
+
+const Fields = z.object({ partitionId: PartitionId, fields: z.array(z.string()).readonly() });
+const OF_PARTITION = { needs: 'administer', route: 'partition', scope: 'partition' } as const;
+
+/** The sets of fields by which records of a partition were erased (see erased-fields.ts). */
+export const erasedFields = {
+  add: binaryMutation(Fields, { ...OF_PARTITION, audit: false }).returns<null>(),
+  has: binaryQuery(Fields, OF_PARTITION).returns<boolean>(),
 };

@@ -5,21 +5,25 @@ import type { HostWith } from '../../replica/extension-host.ts';
 import type { ConditionalWrites } from '../conditional-writes/conditional-writes.ts';
 import type { Search } from '../search/start.ts';
 import { eraseRecords, victimsHere } from './erase-records.ts';
+import { erasedFieldsOnNode } from './erased-fields.ts';
 import { erasureOnNode } from './handlers.ts';
 import { LocalWipes } from './local-wipes.ts';
 import type { erasureCalls } from './peer-calls.ts';
-import type { erasure } from './procedures.ts';
+import type { erasedFields, erasure } from './procedures.ts';
 import { type WipingParts, wipeStateOf } from './wipe-cluster.ts';
 
 export function startErasure(
   host: HostWith<typeof erasureCalls>,
   conditions: Pick<ConditionalWrites, 'writeErasersHere' | 'emptyRegisters'>,
-  { diskTrouble, forgetValues }: Pick<WipingParts, 'diskTrouble'> & Pick<Search, 'forgetValues'>,
-): { readonly handlers: Handlers<typeof erasure>; readonly peerHandlers: Handlers<typeof erasureCalls> } {
-  const wipes = new LocalWipes({ ...host, self: host.peers.self, forgetValues });
-  const parts = { ...host, conditions, diskTrouble, wipes };
+  { diskTrouble, search }: Pick<WipingParts, 'diskTrouble'> & { readonly search: Search },
+): {
+  readonly handlers: { erasure: Handlers<typeof erasure>; erasedFields: Handlers<typeof erasedFields> };
+  readonly peerHandlers: Handlers<typeof erasureCalls>;
+} {
+  const wipes = new LocalWipes({ ...host, self: host.peers.self, forgetValues: search.forgetValues });
+  const parts = { ...host, conditions, diskTrouble, wipes, search };
   return {
-    handlers: erasureOnNode(parts),
+    handlers: { erasure: erasureOnNode(parts), erasedFields: erasedFieldsOnNode(host.records) },
     peerHandlers: {
       erase: (request, caller) => eraseRecords(parts, request, caller),
       victims: ({ partition, versions }) => victimsHere(parts, partition, versions),

@@ -4,7 +4,7 @@
  * It waits for no more nodes than that.
  */
 
-import { LIMITS, MendlogError } from '@mendlog/core';
+import { LIMITS, MendlogError, PARTITION_NAME_PATTERN, toMendlogError } from '@mendlog/core';
 import { responsesNeeded } from '@mendlog/core/quorum';
 import type { RequestedLevel } from '../../protocol/record-service.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
@@ -24,6 +24,8 @@ export interface NamesRequest {
   readonly caller: RequestCaller;
 }
 
+const NAME_CHARACTERS = '-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz';
+
 /** Returns the sorted names of the partitions that match the patterns. Rejects with UNAVAILABLE or TOO_LARGE. */
 export function partitionsMatching(
   sources: NameSources,
@@ -31,6 +33,22 @@ export function partitionsMatching(
   how: NamesRequest,
 ): Promise<string[]> {
   return sources.peers.view.retried(() => matchingIn(sources, patterns, how));
+}
+
+/** Lists any number of partitions, by splitting a prefix that matches too many. It may add names that do not exist. */
+export async function partitionsWithPrefix(
+  prefix: string,
+  matching: (patterns: readonly string[]) => Promise<string[]>,
+): Promise<string[]> {
+  try {
+    return await matching([`${prefix}*`]);
+  } catch (thrown) {
+    if (toMendlogError(thrown).code !== 'TOO_LARGE') throw thrown;
+  }
+  let names = [prefix, `${prefix}@serial`].filter((name) => PARTITION_NAME_PATTERN.test(name));
+  for (const next of NAME_CHARACTERS)
+    names = names.concat(await partitionsWithPrefix(prefix + next, matching));
+  return names;
 }
 
 async function matchingIn(

@@ -2,11 +2,13 @@
 
 import type { Matcher } from '@mendlog/query';
 import type { Handlers } from '../../protocol/handler-types.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
 import { localNames } from './coordination/local-names.ts';
 import { ReplicaFilter } from './coordination/replica-filter.ts';
 import { SearchCoordinator } from './coordination/search-coordinator.ts';
 import { searchOnNode } from './handlers.ts';
+import { partitionsMatching, partitionsWithPrefix } from './partition-names.ts';
 import type { searchCalls } from './peer-calls.ts';
 import type { search } from './procedures.ts';
 import type { ScanHelper } from './scan-helper.ts';
@@ -24,6 +26,8 @@ export interface Search {
   readonly peerHandlers: Handlers<typeof searchCalls>;
   /** Drops the stored values that searches have cached in memory. */
   forgetValues(): Promise<void>;
+  /** Lists the partitions of the whole cluster. Rejects with UNAVAILABLE. */
+  allPartitions(caller: RequestCaller): Promise<string[]>;
 }
 
 export function startSearch(
@@ -41,6 +45,10 @@ export function startSearch(
       matcher.forgetStreams();
       await scanHelper?.forgetStreams?.();
     },
+    allPartitions: (caller) =>
+      partitionsWithPrefix('', (patterns) =>
+        partitionsMatching(sources, patterns, { level: 'QUORUM', caller }),
+      ),
     handlers: searchOnNode(sources),
     peerHandlers: {
       names: ({ wildcards }) => localNames(host, wildcards),

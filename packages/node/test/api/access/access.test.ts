@@ -46,6 +46,9 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'batches.head': ['read'],
   // No single permission suffices: it needs `administer` and `read`.
   'erasure.erase': [],
+  'erasure.copies': [],
+  'erasedFields.add': ['administer'],
+  'erasedFields.has': ['administer'],
   'erasure.wipe': ['operate'],
   'batches.probe': ['any'],
   'batches.get': ['read'],
@@ -163,6 +166,9 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   },
   'batches.head': { partition: partitionId },
   'erasure.erase': { partitionId, versions: [] },
+  'erasure.copies': { sources: [{ partitionId, versions: ['1-0000000000001'] }] },
+  'erasedFields.add': { partitionId, fields: [] },
+  'erasedFields.has': { partitionId, fields: [] },
   'erasure.wipe': {},
   'batches.read': { partition: partitionId, ids: ['1'] },
   'batches.readEach': { reads: [{ partition: partitionId, ids: ['1'] }] },
@@ -277,8 +283,9 @@ describe('access', () => {
           const asked = path.replace(':id', '1').replaceAll(/:[A-Za-z]+/g, 'nowhere');
           // An erase's second permission, and those of writeAll, are checked once the input is valid.
           const body = call === 'erasure.erase' && { body: { versions: [] } };
+          const copies = call === 'erasure.copies' && { body: inputOf('nowhere')[call] };
           const writes = call === 'records.writeAll' && { body: { writes: [{ append: message }] } };
-          const { status, headers } = await ask(url, asked, { method, token, ...body, ...writes });
+          const { status, headers } = await ask(url, asked, { method, token, ...body, ...copies, ...writes });
           const wanted = isAllowed ? 'taken' : who === 'nobody' ? 401 : 403;
           const got = status === 401 || status === 403 ? status : 'taken';
           // Every operation on a partition shows that it is there.
@@ -303,7 +310,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lastRecords|snapshotPage|lost|founders|tokens|preview)$/.test(
+              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lastRecords|snapshotPage|lost|founders|tokens|preview|has)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>

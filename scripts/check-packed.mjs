@@ -17,7 +17,14 @@ const apps = path.join(root, 'scripts/packed-app');
 const runTimeoutMs = 60_000;
 const npmOptions = ['--prefer-offline', '--no-audit', '--no-fund'];
 const compiler = 'typescript@7.1.2';
-const tools = [compiler, 'jest@30.5.2', 'esbuild@0.28.2', 'webpack@5.114.6', 'vite@8.4.6'];
+const tools = [
+  compiler,
+  'jest@30.5.2',
+  'esbuild@0.28.2',
+  'webpack@5.114.6',
+  'webpack-cli@8.1.2',
+  'vite@8.4.6',
+];
 
 function run(what, command, args, options) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', ...options });

@@ -231,6 +231,8 @@ export class KeyedAppends {
   }
 
   async #failed(line: Line, run: readonly Keyed[], error: MendlogError): Promise<void> {
+    // The next request drops aborted appends.
+    if (run.every(({ append }) => append.signal?.aborted)) return void line.entries.unshift(...run);
     const budget = this.#retries.budgetAfter(error);
     const ended = new Map<Keyed, MendlogError>();
     // A conflict is that of the first append, and the node has done none of the others.
@@ -253,6 +255,8 @@ export class KeyedAppends {
     const batches = new Map(Array.from(ended, ([{ batch }, error]) => [batch?.mayConflict && batch, error]));
     const cause = ended.values().find(isOutage);
     const why = `earlier appends to ${line.partition} have timed out, and this one was not sent`;
+    // The cluster may come back from a backup, with lower counters.
+    if (cause !== undefined) line.floor = 0;
     const unsent = cause && new MendlogError('UNAVAILABLE', why, { cause });
     line.entries = line.entries.filter((entry) => {
       if ('held' in entry) return true;

@@ -37,18 +37,22 @@ export class KeyedRequests {
 
   /** Sends appends of one partition and level, which follow the counter `after`. The response may lack the last ones. */
   async send(appends: readonly KeyedAppend[], after: number): Promise<Written> {
-    const [{ partition, key, value, batchHash, level }, ...others] = appends as Batch<KeyedAppend>;
+    const [{ partition, key, value, batchHash, level, signal: own }, ...others] =
+      appends as Batch<KeyedAppend>;
     const rest = others.map(({ key, value, batchHash }) => ({ key, value, batchHash }));
     const input = {
       ...{ partition, key, values: [value], batchHash, consistency: level },
       ...(after > 0 && { after }),
       ...(rest.length > 0 && { rest }),
     };
-    const isShared = appends.reduce((sum, one) => sum + one.value.length, 0) <= LIMITS.keyedValueBytesMax;
+    // A request that can be cancelled needs its own call.
+    const signal = others.every((other) => other.signal === own) ? own : undefined;
+    const bytes = appends.reduce((sum, one) => sum + one.value.length, 0);
+    const isShared = signal === undefined && bytes <= LIMITS.keyedValueBytesMax;
     const sendTo = (connection: NodeConnection) =>
       isShared
         ? this.#calls.submit(connection, input, sendBatch)
-        : connection.call.batches.appendOnce.mutate(input);
+        : connection.call.batches.appendOnce.mutate(input, { signal });
     const cost = Math.max(appends.length, isShared ? 1 : CALL_COST);
     if (this.#inFlight < IN_FLIGHT_MAX) this.#inFlight += cost;
     else await new Promise<void>((start) => this.#waiting.push({ cost, start }));

@@ -127,12 +127,12 @@ export class KeyedAppends {
     let mayBatch = this.#levelOf(request) === 'QUORUM' && values.length === 1;
     const lookedUpIn = firstUses.ballotIn(partition);
     const findAll = (some: readonly Use[]) => Promise.all(some.map((use) => this.#find(use)));
-    // @mutation keyed-append-left-with-caller
     const found = await findAll(uses);
     const batched = new Map<Use, WrittenGroup | undefined>();
     let after = request.after ?? 0;
     for (const [i, use] of uses.entries()) {
       const mustWrite = typeof found[i] === 'string' && batched.get(use) === undefined;
+      // @mutation keyed-append-left-with-caller
       if (mustWrite && i > 0 && (runtime.now() >= untilMs || caller.isCancelled)) return;
       if (mustWrite && mayBatch && found[i] === 'unused') {
         const unused = unusedFrom(uses.slice(i), found.slice(i));

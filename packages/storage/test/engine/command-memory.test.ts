@@ -6,7 +6,7 @@ test("journal: small commands do not keep the application's buffers in memory", 
     // The application uses up the pool of Node.js between two writes.
     for (let used = 0; used < Buffer.poolSize; used += 1024) Buffer.allocUnsafe(1024);
     const frames = { bytes: new Uint8Array(200).fill(i), ends: Uint32Array.of(200) };
-    return encodeCommand({ kind: 'apply', groups: [['p', 1]], hints: [], source: 'write', repairs: [] }, [
+    return encodeCommand({ kind: 'apply', groups: [['p', 1, 0]], hints: [], source: 'write', repairs: [] }, [
       frames,
     ]).frames.bytes;
   });

@@ -1,6 +1,7 @@
 /** Reads and changes the retention rules in the catalog. */
+
+import type { CatalogEntry } from '@mendlog/core/cluster';
 import { changedRules, hasLimits, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
-import type { Decide } from '../../cluster/catalog/catalog-proposer.ts';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
@@ -43,7 +44,7 @@ export class RuleRegistry {
   async change(change: RetentionRule, caller: RequestCaller = LOCAL_CALLER): Promise<void> {
     const untilMs = Math.min(caller.deadlineMs, this.#options.runtime.now() + CHANGE_MS_MAX);
     let isRetry = false;
-    const decide: Decide = async (before) => {
+    const decide = async (before: CatalogEntry | undefined) => {
       const current = before?.options.rules ?? [];
       // The earlier attempt may have removed the rule.
       const isRemoved =

@@ -14,7 +14,7 @@ import { connect } from 'node:tls';
 import { type Client, createClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
+import { type Command, mendlog, runBash, runMendlog } from '@mendlog/test-support/command';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import {
@@ -301,11 +301,10 @@ test.each(ZONE_CASES.flatMap((one) => ['ship', 'append'].map((command) => ({ com
     const admin = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
     if (before) await runMendlog(['partitions', 'create', name, '--time-zone', before], { env: admin });
     for (const zone of stored) await partition.append(nowIn(zone));
-    const input = `${nowIn(line)} last`;
-    log(name, [input]);
+    log(name, [`${nowIn(line)} last`]);
     const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token, TZ };
-    const args = command === 'ship' ? [...filesOf(name), '--once'] : [name];
-    expect(await runMendlog([command, ...args], { cwd: folder.path, env, input })).toMatchObject({
+    const args = command === 'ship' ? `${filesOf(name).join(' ')} --once` : `${name} <${name}.log`;
+    expect(await runBash(`mendlog ${command} ${args}`, { cwd: folder.path, env })).toMatchObject({
       status,
       stderr: expect.stringMatching(
         status === 0 ? /1 record (shipped|appended)/ : /reads times without a zone as \S+, but/,

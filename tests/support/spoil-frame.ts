@@ -6,8 +6,8 @@ import { expect } from 'vitest';
 import { BLOCK_ROWS } from '../../packages/storage/src/engine/blocks/block-rows.ts';
 import { isSegmentName, segmentName } from '../../packages/storage/src/engine/blocks/segment-files.ts';
 import { DamagedFile } from '../../packages/storage/src/lmdb/damaged-file.ts';
-import { LmdbDatabase } from '../../packages/storage/src/lmdb/lmdb-database.ts';
 import { walkRemains } from '../../packages/storage/src/lmdb/validate-pages.ts';
+import { LmdbDatabase } from '../../packages/storage/src/store/lmdb-database.ts';
 
 /** Changes a byte of a frame in the blocks of a closed store. */
 export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): void {

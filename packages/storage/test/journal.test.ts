@@ -13,7 +13,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { readMeta } from '../src/data-dir/meta-file.ts';
-import { LmdbDatabase } from '../src/lmdb/lmdb-database.ts';
+import { LmdbDatabase } from '../src/store/lmdb-database.ts';
 import { LmdbStore } from '../src/store/lmdb-store.ts';
 import { SystemFiles } from '../src/store/system-files.ts';
 

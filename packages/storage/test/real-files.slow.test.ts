@@ -16,7 +16,7 @@ import { EVERYTHING, expectDigestsOf, framesOf, hex } from '@mendlog/test-suppor
 import { expect, test, vi } from 'vitest';
 import { BLOCK_ROWS } from '../src/engine/blocks/block-rows.ts';
 import type { StoredRow } from '../src/engine/ports/database.ts';
-import { LmdbDatabase } from '../src/lmdb/lmdb-database.ts';
+import { LmdbDatabase } from '../src/store/lmdb-database.ts';
 import { SystemFiles } from '../src/store/system-files.ts';
 
 const line = (counter: number) =>

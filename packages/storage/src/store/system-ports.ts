@@ -8,8 +8,8 @@ import type { DiskWatch } from '../disk/disk-watch.ts';
 import { ShrinkingDatabase } from '../engine/maintenance/shrinking-database.ts';
 import { settingsForDisk } from '../engine/ports/checkpoint-and-block-sizes.ts';
 import type { BlockStoreOptions } from '../engine/store-options.ts';
-import { LmdbDatabase } from '../lmdb/lmdb-database.ts';
 import { compressionThread } from './compression-thread.ts';
+import { LmdbDatabase } from './lmdb-database.ts';
 import type { LmdbStoreOptions } from './store-options.ts';
 import { SystemFiles } from './system-files.ts';
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { repairTables } from '../../src/engine/tables/repair-tables.ts';
 import { NUMBER_KEYS } from '../../src/engine/tables/row-format.ts';
 import { TABLES } from '../../src/engine/tables/schema.ts';
-import { LmdbDatabase } from '../../src/lmdb/lmdb-database.ts';
+import { LmdbDatabase } from '../../src/store/lmdb-database.ts';
 
 test("a corrupt copy of a small block's key is restored, so that a later flip in the key loses nothing", async () => {
   using folder = temporaryFolder();

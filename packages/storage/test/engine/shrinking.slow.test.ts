@@ -15,8 +15,8 @@ import { ShrinkingDatabase } from '../../src/engine/maintenance/shrinking-databa
 import { settingsForDisk } from '../../src/engine/ports/checkpoint-and-block-sizes.ts';
 import { NUMBER_KEYS } from '../../src/engine/tables/row-format.ts';
 import { TABLE_NAMES, TABLES } from '../../src/engine/tables/schema.ts';
-import { LmdbDatabase } from '../../src/lmdb/lmdb-database.ts';
 import { openLmdb } from '../../src/lmdb/open-lmdb.ts';
+import { LmdbDatabase } from '../../src/store/lmdb-database.ts';
 
 vi.mock('../../src/data-dir/durable-file.ts', { spy: true });
 vi.mock('../../src/lmdb/open-lmdb.ts', { spy: true });

@@ -10,7 +10,7 @@ import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
 import { DiskReserve } from '../../src/engine/maintenance/disk-reserve.ts';
 import { Environment } from '../../src/lmdb/environment.ts';
-import { LmdbDatabase } from '../../src/lmdb/lmdb-database.ts';
+import { LmdbDatabase } from '../../src/store/lmdb-database.ts';
 import { fillDiskWhere } from '../support/full-disk.ts';
 
 afterEach(() => void vi.restoreAllMocks());

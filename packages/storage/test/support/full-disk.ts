@@ -4,7 +4,7 @@
 import { MendlogError } from '@mendlog/core';
 import { vi } from 'vitest';
 import { Journal } from '../../src/engine/journal/journal.ts';
-import { LmdbDatabase } from '../../src/lmdb/lmdb-database.ts';
+import { LmdbDatabase } from '../../src/store/lmdb-database.ts';
 
 /** From now on, in this file of tests. Asked before each write to the journal and each commit of LMDB. */
 export function fillDiskWhere(isFull: (part: 'journal' | 'database') => boolean): void {

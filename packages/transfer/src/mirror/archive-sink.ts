@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { chunksOf } from '@mendlog/core';
 import { sha256Of } from '../backup/chunks.ts';
-import type { S3Store } from '../stores/s3-store.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
 import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.ts';
 import type { Sink, SinkRecord } from './sink.ts';
 
@@ -15,13 +15,13 @@ const PIECE_RECORDS = 150;
 export class ArchiveSink implements Sink {
   readonly batch = { batchRecordsMax: 2500, batchBytesMax: 1024 * 1024, batchWaitMs: 30_000 };
   readonly endpoint: string;
-  readonly #store: S3Store;
+  readonly #store: ObjectStore;
   /** The most recently queued compression. Chaining on it compresses one batch at a time. */
   #lastEncoding: Promise<unknown> = Promise.resolve();
 
-  constructor(store: S3Store) {
+  constructor(store: ObjectStore) {
     this.#store = store;
-    this.endpoint = store.endpoint;
+    this.endpoint = store.endpoint ?? '';
   }
 
   async write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {

@@ -3,6 +3,8 @@
 export interface ObjectStore extends Disposable {
   /** The directory or S3 URL, for use in messages. */
   readonly location: string;
+  /** The URL of an S3-compatible service. Empty or missing for S3 itself, and for a directory. */
+  readonly endpoint?: string;
   /** Writes an object atomically. It is durable once the call resolves. */
   put(name: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void>;
   /** Reads an object, or resolves to undefined if it does not exist. Rejects with TOO_LARGE above OBJECT_BYTES_MAX. */

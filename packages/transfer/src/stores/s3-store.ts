@@ -50,7 +50,6 @@ class BrokenDownload extends Error {}
 
 export class S3Store implements ObjectStore {
   readonly location: string;
-  /** The URL of a compatible service, or '' for S3 itself. */
   readonly endpoint: string;
   readonly #sdk: typeof Sdk;
   readonly #client: Sdk.S3Client;

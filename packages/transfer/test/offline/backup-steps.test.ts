@@ -8,7 +8,7 @@ import { segmentPaths } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LmdbDatabase } from '../../../storage/src/lmdb/lmdb-database.ts';
+import { LmdbDatabase } from '../../../storage/src/store/lmdb-database.ts';
 import { verifyBackup } from '../../src/offline/index.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -8,12 +8,12 @@ import { diskError } from '../disk/disk-errors.ts';
 import type { DiskWatch } from '../disk/disk-watch.ts';
 import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from '../engine/ports/database.ts';
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../engine/tables/schema.ts';
-import { Environment } from './environment.ts';
-import { openLmdb } from './open-lmdb.ts';
+import { Environment } from '../lmdb/environment.ts';
+import { openLmdb } from '../lmdb/open-lmdb.ts';
+import type { Table } from '../lmdb/table.ts';
+import { corruptionIn } from '../lmdb/validate-file.ts';
+import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.ts';
 import { SALVAGE_FOLDER, salvageTables } from './salvage-tables.ts';
-import type { Table } from './table.ts';
-import { corruptionIn } from './validate-file.ts';
-import type { LmdbSchema, TableChecks } from './validate-pages.ts';
 
 /** The name of the table whose one row is rewritten to test whether a failed disk accepts writes again. */
 const PROBE_TABLE = 'probe';

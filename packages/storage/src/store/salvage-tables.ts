@@ -19,9 +19,8 @@ import { RESERVE_FILES } from '../engine/maintenance/disk-reserve.ts';
 import { JOURNAL_PAGE_BYTES } from '../engine/ports/checkpoint-and-block-sizes.ts';
 import { NUMBER_KEY_BYTES } from '../engine/tables/row-format.ts';
 import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from '../engine/tables/schema.ts';
-import { SystemFiles } from '../store/system-files.ts';
-import { DamagedFile, unlessMalformed } from './damaged-file.ts';
-import { openLmdb } from './open-lmdb.ts';
+import { DamagedFile, unlessMalformed } from '../lmdb/damaged-file.ts';
+import { openLmdb } from '../lmdb/open-lmdb.ts';
 import {
   checkPages,
   freePagesOf,
@@ -30,7 +29,8 @@ import {
   type Snapshot,
   type TableChecks,
   walkRemains,
-} from './validate-pages.ts';
+} from '../lmdb/validate-pages.ts';
+import { SystemFiles } from './system-files.ts';
 
 export const SALVAGE_FOLDER = 'salvaged';
 

@@ -11,9 +11,8 @@ export class Series {
   }
 
   add(measurement: string, contender: string, figure: number): void {
-    const byContender = this.#figures.get(measurement) ?? new Map<string, number[]>();
+    const byContender = this.#figures.getOrInsertComputed(measurement, () => new Map<string, number[]>());
     byContender.set(contender, [...(byContender.get(contender) ?? []), figure]);
-    this.#figures.set(measurement, byContender);
   }
 
   /** The first contender's figure divided by the second's, for each round. */

@@ -74,8 +74,7 @@ function batchesOf(
       id.writeUInt16BE(0x7000 | (counter & 0xfff), 6);
       if (isBound) id.set(NOISE.subarray(i, i + 8), 8);
       const keyed: Partial<LogRecord> = key === undefined ? { append: { id, attempt: 0 } } : { key: key(i) };
-      const frames = groups.get(partition) ?? [];
-      groups.set(partition, frames);
+      const frames = groups.getOrInsert(partition, []);
       frames.push(
         encodeFrame({
           version: { counter, origin: ORIGIN },

@@ -19,9 +19,7 @@ export type LinkPorts = readonly { readonly from: NodeId; readonly to: NodeId; r
 const gates = new Map<string, LinkGate>();
 const gateOf = (from: NodeId, to: NodeId): LinkGate => {
   const name = `${from} ${to}`;
-  const gate = gates.get(name) ?? new LinkGate();
-  gates.set(name, gate);
-  return gate;
+  return gates.getOrInsertComputed(name, () => new LinkGate());
 };
 const links = NODE_IDS.flatMap((from) =>
   NODE_IDS.map((to) => ({ from, to, link: new Link({ out: gateOf(from, to), back: gateOf(to, from) }) })),

@@ -104,9 +104,12 @@ function fieldsOf(lines: readonly Line[]): Pick<Findings, 'fields' | 'hasMoreFie
   for (const { row } of lines)
     for (const [name, value] of Object.entries(row)) {
       if (BUILT_IN_FIELDS.includes(name) && name !== '_message') continue;
-      const field = fields.get(name) ?? { name: shortened(name), records: 0, example: shortened(value) };
+      const field = fields.getOrInsertComputed(name, () => ({
+        name: shortened(name),
+        records: 0,
+        example: shortened(value),
+      }));
       field.records++;
-      fields.set(name, field);
     }
   const sorted = [...fields.values()].sort((a, b) => b.records - a.records);
   return { fields: sorted.slice(0, FIELDS_MAX), hasMoreFields: sorted.length > FIELDS_MAX };

@@ -26,9 +26,7 @@ export function levelRank(line: string): number {
   const word = PLAIN_LINE.exec(line)?.[1];
   if (word === undefined) return readRank(line);
   if (ranksByFirstWord.size >= FIRST_WORDS_MAX) ranksByFirstWord.clear();
-  const rank = ranksByFirstWord.get(word) ?? readRank(`${word}text`);
-  ranksByFirstWord.set(word, rank);
-  return rank;
+  return ranksByFirstWord.getOrInsertComputed(word, () => readRank(`${word}text`));
 }
 
 /** Whether a line is that of a request, even of one that was abandoned and so has no status. */

@@ -3,9 +3,5 @@ import type { NodePool } from './node-pool.ts';
 /** Returns a function that creates one value for each client, on first use. */
 export function perPool<Value>(create: (pool: NodePool) => Value): (pool: NodePool) => Value {
   const values = new WeakMap<NodePool, Value>();
-  return (pool) => {
-    const value = values.get(pool) ?? create(pool);
-    values.set(pool, value);
-    return value;
-  };
+  return (pool) => values.getOrInsertComputed(pool, () => create(pool));
 }

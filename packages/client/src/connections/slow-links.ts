@@ -67,9 +67,8 @@ export class SlowLinks {
   }
 
   #avoid(connection: NodeConnection): void {
-    const hold = this.#slow.get(connection) ?? new FlapDamper(AVOIDED_MS);
+    const hold = this.#slow.getOrInsertComputed(connection, () => new FlapDamper(AVOIDED_MS));
     hold.observe(true, this.#clock.now());
-    this.#slow.set(connection, hold);
     this.#latest = connection;
   }
 }

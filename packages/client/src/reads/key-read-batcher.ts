@@ -107,18 +107,9 @@ export class KeyReadBatcher {
   }
 
   #laneOf(connection: NodeConnection, level: Level | undefined): Lane {
-    let lanes = this.#lanes.get(connection);
-    if (lanes === undefined) {
-      lanes = new Map();
-      this.#lanes.set(connection, lanes);
-    }
+    const lanes = this.#lanes.getOrInsertComputed(connection, () => new Map());
     const name = level === undefined ? '' : levelText(level);
-    let lane = lanes.get(name);
-    if (lane === undefined) {
-      lane = this.#newLane(connection, level);
-      lanes.set(name, lane);
-    }
-    return lane;
+    return lanes.getOrInsertComputed(name, () => this.#newLane(connection, level));
   }
 
   #newLane(connection: NodeConnection, level: Level | undefined): Lane {

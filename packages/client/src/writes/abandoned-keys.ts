@@ -22,8 +22,10 @@ export class AbandonedKeys {
 
   add(run: WriteRun, counterMax: number): void {
     if (!run.hasPutKeys) return;
-    const abandoned = this.#partitions.get(run.partition) ?? { counterMax, keys: new Set<string>() };
-    this.#partitions.set(run.partition, abandoned);
+    const abandoned = this.#partitions.getOrInsertComputed(run.partition, () => ({
+      counterMax,
+      keys: new Set<string>(),
+    }));
     abandoned.counterMax = Math.max(abandoned.counterMax, counterMax);
     const { size } = abandoned.keys;
     for (const key of run.exposedKeys()) abandoned.keys.add(key);

@@ -60,20 +60,16 @@ export class AppendOrder {
   /** Puts a new run of appends at the end of its partition's line. */
   add(run: WriteRun): void {
     const { partition } = run;
-    let line = this.#lines.get(partition);
-    if (line === undefined) {
-      line = {
-        partition,
-        first: undefined,
-        last: undefined,
-        lastSent: undefined,
-        floor: 0,
-        retriedTo: 0,
-        held: [],
-        heldFrom: NONE,
-      };
-      this.#lines.set(partition, line);
-    }
+    const line = this.#lines.getOrInsertComputed(partition, () => ({
+      partition,
+      first: undefined,
+      last: undefined,
+      lastSent: undefined,
+      floor: 0,
+      retriedTo: 0,
+      held: [],
+      heldFrom: NONE,
+    }));
     const previous = line.last;
     run.place = {
       run,

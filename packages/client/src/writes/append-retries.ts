@@ -31,9 +31,10 @@ export function retryPolicyOf(runtime: Runtime, retries: AppendRetries): RetryPo
         backoffMs(retries.backoff, failures, runtime.random()),
         requestedMs * (1 + runtime.random()),
       );
-      const ended = begun.get(key) ?? new Promise<void>((resolve) => runtime.setTimeout(resolve, ms));
-      begun.set(key, ended);
-      return ended;
+      return begun.getOrInsertComputed(
+        key,
+        () => new Promise<void>((resolve) => runtime.setTimeout(resolve, ms)),
+      );
     },
   };
 }

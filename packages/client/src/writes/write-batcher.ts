@@ -390,8 +390,7 @@ export class WriteBatcher {
           continue;
         }
         const lane = this.#laneOf(other);
-        const runs = moved.get(lane) ?? [];
-        moved.set(lane, runs);
+        const runs = moved.getOrInsert(lane, []);
         runs.push(run);
       }
     }
@@ -537,11 +536,7 @@ function isError(outcome: Outcome): outcome is MendlogError {
 /** Groups runs by partition, in order of first appearance. */
 function grouped(batch: readonly WriteRun[]): WriteRun[][] {
   const byPartition = new Map<string, WriteRun[]>();
-  for (const run of batch) {
-    const group = byPartition.get(run.partition);
-    if (group === undefined) byPartition.set(run.partition, [run]);
-    else group.push(run);
-  }
+  for (const run of batch) byPartition.getOrInsert(run.partition, []).push(run);
   return [...byPartition.values()];
 }
 

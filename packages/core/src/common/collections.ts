@@ -8,9 +8,7 @@ export function groupValues<Item, Key, Value>(
   const groups = new Map<Key, [Value, ...Value[]]>();
   for (const item of items) {
     const [key, value] = entryOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [value]);
-    else group.push(value);
+    groups.getOrInsert(key, []).push(value);
   }
   return groups;
 }

@@ -69,12 +69,7 @@ export class AppendKeys {
 const generators = new WeakMap<KeySource, AppendKeys>();
 
 function generatorOf(runtime: KeySource): AppendKeys {
-  let keys = generators.get(runtime);
-  if (keys === undefined) {
-    keys = new AppendKeys(runtime);
-    generators.set(runtime, keys);
-  }
-  return keys;
+  return generators.getOrInsertComputed(runtime, () => new AppendKeys(runtime));
 }
 
 export function newAppendKey(runtime: KeySource, partition: string): Uint8Array {

@@ -452,9 +452,7 @@ export class MemoryStore implements Store {
     for (const record of this.#sorted(partition)) {
       const index = rowIndexOf(record.version.counter, level);
       if (!ranges.some(({ from, to }) => index >= from && index <= to)) continue;
-      const row = byIndex.get(index);
-      if (row === undefined) byIndex.set(index, [record]);
-      else row.push(record);
+      byIndex.getOrInsert(index, []).push(record);
     }
     return packIndexedRows(new Map([...byIndex].map(([index, records]) => [index, this.#sumOf(records)])));
   }
@@ -605,16 +603,14 @@ export class MemoryStore implements Store {
   }
 
   #made(partition: string): MemoryPartition {
-    const known = this.#disk.partitions.get(partition) ?? {
+    return this.#disk.partitions.getOrInsertComputed(partition, () => ({
       records: new Map(),
       trimmedAppends: new TrimmedAppends(),
       head: 0,
       trimmedTo: 0,
       fencedTo: 0,
       purgedTo: 0,
-    };
-    this.#disk.partitions.set(partition, known);
-    return known;
+    }));
   }
 
   #sorted(partition: string): MemoryRecord[] {

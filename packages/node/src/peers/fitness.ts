@@ -379,12 +379,7 @@ export class Fitness implements ClusterFitness {
   }
 
   #stateOf(peer: WatchedPeer): PeerState {
-    let state = this.#states.get(peer);
-    if (state === undefined) {
-      state = { judge: new LinkJudge(peer.id) };
-      this.#states.set(peer, state);
-    }
-    return state;
+    return this.#states.getOrInsertComputed(peer, () => ({ judge: new LinkJudge(peer.id) }));
   }
 }
 

@@ -124,10 +124,7 @@ export class Placement {
 
   #intern(list: ReplicaSet): ReplicaSet {
     const name = `${list.join('\n')} ${list.sizes ?? ''}`;
-    const known = this.#lists.get(name);
-    if (known !== undefined) return known;
-    this.#lists.set(name, list);
-    return list;
+    return this.#lists.getOrInsert(name, list);
   }
 
   #clear(): void {

@@ -154,9 +154,7 @@ function writePorts(
   const running = new Map<number, Timer[]>();
   const setTimer = (commit: number, end: () => void, delayMs: number): void => {
     const timer = runtime.setTimeout(end, delayMs);
-    const ofCommit = running.get(commit);
-    if (ofCommit === undefined) running.set(commit, [timer]);
-    else ofCommit.push(timer);
+    running.getOrInsert(commit, []).push(timer);
   };
 
   /**

@@ -144,8 +144,7 @@ export function sharingCalls(send: SendWrite): SendWrite {
     const isOwn = !how.mayShareCall || !caller.mayShareCall;
     if (isOwn || group === undefined || groups.length > 1) return send(nodeId, groups, how, caller);
     const isRepeatable = how.isRetried === true || isRepeatableWrite(group);
-    const kind = kinds.get(group.partition) ?? isRepeatable;
-    kinds.set(group.partition, kind);
+    const kind = kinds.getOrInsert(group.partition, isRepeatable);
     const key = `${how.level && levelText(how.level)} ${how.order} ${how.byToken} ${kind} ${nodeId}`;
     const sendAll = (writes: readonly SharedWrite[]): Promise<WriteOutcome[]> => {
       kinds.clear();

@@ -75,8 +75,7 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
       !(format.reads.pattern || format.reads.time || format.textFields > 0 || format.reports || usesLevel())
     )
       return plain(name, reading);
-    const own = byFormat.get(format) ?? withFormat(module, program, format);
-    byFormat.set(format, own);
+    const own = byFormat.getOrInsertComputed(format, () => withFormat(module, program, format));
     return own(name, reading);
   };
 }

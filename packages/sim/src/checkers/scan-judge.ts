@@ -351,12 +351,12 @@ export class ScanJudge {
   }
 
   #state(partition: string): PartitionState {
-    let state = this.#partitions.get(partition);
-    if (state === undefined) {
-      state = { appends: [], issued: new Map(), keys: new Map(), shown: new Set() };
-      this.#partitions.set(partition, state);
-    }
-    return state;
+    return this.#partitions.getOrInsertComputed(partition, () => ({
+      appends: [],
+      issued: new Map(),
+      keys: new Map(),
+      shown: new Set(),
+    }));
   }
 }
 
@@ -369,12 +369,13 @@ function withoutListedKeys(records: readonly ScannedRecord[]): readonly ScannedR
 }
 
 function keyState({ keys }: PartitionState, key: string): KeyState {
-  let state = keys.get(key);
-  if (state === undefined) {
-    state = { highest: undefined, highestDelete: undefined, open: 0, openDeletes: 0, lastTick: 0 };
-    keys.set(key, state);
-  }
-  return state;
+  return keys.getOrInsertComputed(key, () => ({
+    highest: undefined,
+    highestDelete: undefined,
+    open: 0,
+    openDeletes: 0,
+    lastTick: 0,
+  }));
 }
 
 /** Inserts in version order, searching from the end, where most appends belong. */

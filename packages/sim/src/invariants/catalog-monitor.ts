@@ -100,8 +100,7 @@ export class CatalogMonitor {
   }
 
   stored(disk: Disk): void {
-    const versions = this.#versionsOnDisk.get(disk) ?? new Map<string, Version>();
-    this.#versionsOnDisk.set(disk, versions);
+    const versions = this.#versionsOnDisk.getOrInsertComputed(disk, () => new Map<string, Version>());
     for (const [partition, slot] of disk.contents.catalog) {
       const order = compareVersions(slot.version, versions.get(partition) ?? VERSION_LOWEST);
       versions.set(partition, slot.version);
@@ -287,9 +286,7 @@ export class CatalogMonitor {
   }
 
   #logOf(partition: string): PartitionLog {
-    const log = this.#logs.get(partition) ?? new PartitionLog();
-    this.#logs.set(partition, log);
-    return log;
+    return this.#logs.getOrInsertComputed(partition, () => new PartitionLog());
   }
 
   #violated(partition: string, message: string): void {

@@ -64,8 +64,7 @@ export class MembershipMonitor {
     const { membership, machines } = this.#cluster;
     const voters = this.#voters.get(value.epoch - 1) ?? idsOf(membership.roster);
     const round = `${value.epoch} ${formatVersion(ballot)}`;
-    const acceptors = this.#acceptors.get(round) ?? new Set();
-    this.#acceptors.set(round, acceptors);
+    const acceptors = this.#acceptors.getOrInsertComputed(round, () => new Set());
     for (const machine of machines) if (machine.disk === disk) acceptors.add(machine.id);
     if (acceptors.size >= majorityOf(voters.length)) this.#chosen(value);
   }

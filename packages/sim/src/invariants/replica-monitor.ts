@@ -51,8 +51,7 @@ export class ReplicaMonitor {
       record.version.counter <= disk.flushed.purgedTo(partition)
     )
       this.#violated('I5', `the purged tombstone ${recordName(record)} is back`, partition);
-    const holders = this.#holders.get(disk) ?? new Map<unknown, LedgerRecord>();
-    this.#holders.set(disk, holders);
+    const holders = this.#holders.getOrInsertComputed(disk, () => new Map<unknown, LedgerRecord>());
     const [before, now] = [holders.get(rivals), rivals.find((rival) => disk.holds(rival))];
     if (now !== undefined) holders.set(rivals, now);
     if (before === undefined || now === undefined || compareClaims(before, now) <= 0) return;

@@ -167,8 +167,6 @@ export class SimDatabase {
   }
 
   #rows(table: string): StoredRow[] {
-    const rows = this.tables.get(table) ?? [];
-    this.tables.set(table, rows);
-    return rows;
+    return this.tables.getOrInsert(table, []);
   }
 }

@@ -115,8 +115,7 @@ class KeyedCalls {
     const { world } = this.#cluster;
     const value = `${key}=${random.chance(0.9) ? 'a' : 'b'}`;
     const consistency = random.weighted({ QUORUM: 6, ONE: 1, ALL: 1 });
-    const responses = this.#responses.get(key) ?? [];
-    this.#responses.set(key, responses);
+    const responses = this.#responses.getOrInsert(key, []);
     let response: Response;
     try {
       const partition = client.partition(KEYED_PARTITION, { codec: textCodec });

@@ -209,9 +209,7 @@ export class Network {
   }
 
   #wireOf(link: Link): Wire {
-    const wire = this.#wires.get(link) ?? new Wire(this.#world.scheduler);
-    this.#wires.set(link, wire);
-    return wire;
+    return this.#wires.getOrInsertComputed(link, () => new Wire(this.#world.scheduler));
   }
 
   #isCut(link: Link, connection: Link): boolean {

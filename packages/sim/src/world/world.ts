@@ -45,9 +45,7 @@ export class World {
    * one number more, because the code sends another message, then leaves the choices of all other parts as they were.
    */
   randomOf(part: string): Random {
-    const random = this.#streams.get(part) ?? new Random(this.seed, part);
-    this.#streams.set(part, random);
-    return random;
+    return this.#streams.getOrInsertComputed(part, () => new Random(this.seed, part));
   }
 
   count(name: string): void {

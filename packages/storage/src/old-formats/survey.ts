@@ -85,8 +85,7 @@ export class Survey {
       for (const { counter, origin, position, records, isTombstone, tag } of runs.filter((run) =>
         isSuspect(arrivalAt(run.position)),
       )) {
-        const own = this.suspects.get(arrivalAt(position)) ?? [];
-        this.suspects.set(arrivalAt(position), own);
+        const own = this.suspects.getOrInsert(arrivalAt(position), []);
         this.#note(arrivalAt(position), false);
         for (let i = Math.max(0, trimmedTo + 1 - counter); i < records; i++) {
           const suspect = {

@@ -168,9 +168,7 @@ function* unassignedBytes({
   for (const { partitionId, block } of rows.blocks) {
     if (block.stored === undefined || !rows.partitions.has(partitionId)) continue;
     const name = segmentName(block.stored.file);
-    const own = assigned.get(name) ?? [];
-    assigned.set(name, own);
-    own.push(block.stored);
+    assigned.getOrInsert(name, []).push(block.stored);
     small.delete(block.id);
   }
   for (const [id, bytes] of small) yield { place: `row${id}`, start: 0, bytes };

@@ -94,11 +94,8 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
   const registers = client.partition(IDEMPOTENCY_PARTITION, { codec: jsonCodec() });
   const partitions = new Map(manifest.partitions.map((partition) => [partition.name, partition]));
   const receipts = new Map<string, Promise<ErasedRecords>>();
-  const erasedIn = (partition: string): Promise<ErasedRecords> => {
-    const erased = receipts.get(partition) ?? ErasedRecords.read(store, partition, calls.signal);
-    receipts.set(partition, erased);
-    return erased;
-  };
+  const erasedIn = (partition: string): Promise<ErasedRecords> =>
+    receipts.getOrInsertComputed(partition, () => ErasedRecords.read(store, partition, calls.signal));
   for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys)) {
     const keys = (await readChunk(store, chunk, calls.signal)).flatMap(keysIn);
     await forEachConcurrently(keys, PARALLEL_KEYS, async ([name, saved]) => {

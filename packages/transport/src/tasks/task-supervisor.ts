@@ -128,12 +128,7 @@ export class TaskSupervisor {
   }
 
   #recordOf(name: string): TaskRecord {
-    let record = this.#records.get(name);
-    if (record === undefined) {
-      record = new TaskRecord(name);
-      this.#records.set(name, record);
-    }
-    return record;
+    return this.#records.getOrInsertComputed(name, () => new TaskRecord(name));
   }
 
   #log(level: Level, message: string, fields: Record<string, unknown>): void {
@@ -152,12 +147,7 @@ const supervisors = new WeakMap<Runtime, TaskSupervisor>();
  * rethrows unexpected errors.
  */
 export function tasksOf(runtime: Runtime): TaskSupervisor {
-  let tasks = supervisors.get(runtime);
-  if (tasks === undefined) {
-    tasks = new TaskSupervisor(runtime, { isStrict: true });
-    supervisors.set(runtime, tasks);
-  }
-  return tasks;
+  return supervisors.getOrInsertComputed(runtime, () => new TaskSupervisor(runtime, { isStrict: true }));
 }
 
 /** Returns a runtime with a supervisor of its own, which also catches the errors of its timers, as the task `timer`. */

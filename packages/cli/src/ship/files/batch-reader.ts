@@ -40,13 +40,14 @@ export class BatchReader {
     const parts = new Map<string, BatchPart>();
     let [bytes, records] = [0, 0];
     for (const [generation, file, hasSuccessor] of this.#turns(generations)) {
-      const reader = this.#readers.get(generation) ?? new RecordReader(generation, this.#options);
-      this.#readers.set(generation, reader);
+      const reader = this.#readers.getOrInsertComputed(
+        generation,
+        () => new RecordReader(generation, this.#options),
+      );
       const read = await reader.read(file, BATCH.records - records, hasSuccessor);
       if (read === undefined) continue;
       const partition = partitionFor(this.#options.partition, generation.name, generation.origin);
-      const part: BatchPart = parts.get(partition) ?? { partition, values: [], ends: new Map() };
-      parts.set(partition, part);
+      const part = parts.getOrInsertComputed(partition, () => ({ partition, values: [], ends: new Map() }));
       part.values.push(...read.values);
       part.ends.set(generation, generation.offset);
       bytes += read.bytes;

@@ -365,9 +365,7 @@ export class KeyReadCoordinator {
     const unread = new Map<string, PendingRead[]>();
     for (const [i, winner] of round.winners.entries()) {
       if (winner === undefined || winner.frame !== undefined) continue;
-      const wanted = unread.get(winner.holder) ?? [];
-      wanted.push(round.reads[i] as PendingRead);
-      unread.set(winner.holder, wanted);
+      unread.getOrInsert(winner.holder, []).push(round.reads[i] as PendingRead);
     }
     for (const [node, wanted] of unread) this.#query({ round, node, reads: wanted }, true);
     this.#proceed(round);

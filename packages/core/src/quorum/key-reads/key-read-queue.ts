@@ -104,9 +104,7 @@ export class KeyReadQueue {
       count++;
       const excluded = [...read.excluded.keys()].join('\n');
       const id = `${read.needed} ${read.repair} ${excluded} ${replicaSetOf(read.replicas)}`;
-      const together = rounds.get(id);
-      if (together === undefined) rounds.set(id, [read]);
-      else together.push(read);
+      rounds.getOrInsert(id, []).push(read);
     }
     return rounds.values();
   }

@@ -90,9 +90,7 @@ export class ListedRanges {
     for (const { version, holders } of this.#wanted) {
       const [holder] = holders;
       if (holder === undefined) continue;
-      const versions = byHolder.get(holder);
-      if (versions === undefined) byHolder.set(holder, [version]);
-      else versions.push(version);
+      byHolder.getOrInsert(holder, []).push(version);
     }
     return byHolder;
   }

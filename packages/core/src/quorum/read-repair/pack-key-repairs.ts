@@ -31,11 +31,7 @@ export function keyRepairs<Read extends HasQuery>({
   for (const [i, read] of reads.entries()) {
     const { frame, lacking = [] } = winners[i] ?? {};
     if (frame === undefined) continue;
-    for (const node of lacking) {
-      const lacked = lackedBy.get(node);
-      if (lacked === undefined) lackedBy.set(node, [{ read, frame }]);
-      else lacked.push({ read, frame });
-    }
+    for (const node of lacking) lackedBy.getOrInsert(node, []).push({ read, frame });
   }
   return [...lackedBy].flatMap(([node, lacked]) =>
     cutRepairs(lacked, ({ frame }) => frame.length).map((part) => keyRepair(node, part)),

@@ -98,9 +98,7 @@ export class CounterRound {
         if (!isUsable(node)) continue;
         wanted--;
         part.left.splice(part.left.indexOf(node), 1);
-        const parts = partsOf.get(node);
-        if (parts === undefined) partsOf.set(node, [part]);
-        else parts.push(part);
+        partsOf.getOrInsert(node, []).push(part);
       }
     }
     return [...partsOf].map(([node, parts]) => {

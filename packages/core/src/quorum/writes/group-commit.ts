@@ -136,12 +136,10 @@ const replicaSets = new WeakMap<readonly string[], string>();
 
 /** An order-independent key for a replica set. */
 export function replicaSetOf(replicas: ReplicaSet): string {
-  let name = replicaSets.get(replicas);
-  if (name === undefined) {
-    name = `${[...replicas].sort().join('\n')} ${replicas.sizes ?? ''}`;
-    replicaSets.set(replicas, name);
-  }
-  return name;
+  return replicaSets.getOrInsertComputed(
+    replicas,
+    () => `${[...replicas].sort().join('\n')} ${replicas.sizes ?? ''}`,
+  );
 }
 
 /** Rejects a write before it has a version, so nothing is written. */

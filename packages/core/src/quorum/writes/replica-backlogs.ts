@@ -26,10 +26,9 @@ export class ReplicaBacklogs {
   add({ id, writes, pending }: Commit): void {
     const bytes = writes.reduce((sum, { group }) => sum + group.bytes.length, 0);
     for (const node of pending) {
-      const backlog = this.#backlogs.get(node) ?? { commits: new Map(), bytes: 0 };
+      const backlog = this.#backlogs.getOrInsertComputed(node, () => ({ commits: new Map(), bytes: 0 }));
       backlog.commits.set(id, bytes);
       backlog.bytes += bytes;
-      this.#backlogs.set(node, backlog);
     }
   }
 

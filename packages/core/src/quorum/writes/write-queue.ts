@@ -152,14 +152,8 @@ export class WriteQueue {
   /** Returns a function that counts live nodes. It caches by array identity, so use it only within the current call. */
   #aliveCounter(): (nodes: readonly string[]) => number {
     const counted = new Map<readonly string[], number>();
-    return (nodes) => {
-      let alive = counted.get(nodes);
-      if (alive === undefined) {
-        alive = nodes.filter((node) => this.#ports.isAlive(node)).length;
-        counted.set(nodes, alive);
-      }
-      return alive;
-    };
+    return (nodes) =>
+      counted.getOrInsertComputed(nodes, () => nodes.filter((node) => this.#ports.isAlive(node)).length);
   }
 
   /** Builds the pending write for a group. Throws if the write cannot succeed, so that it is never queued. */

@@ -140,9 +140,7 @@ export class SegmentSketch {
     for (const [i, counter] of this.#held.counters.entries()) {
       if (!found.has(counter)) continue;
       const tag = this.#held.tags.subarray(i * TAG_BYTES, (i + 1) * TAG_BYTES);
-      const tags = tagsHere.get(counter);
-      if (tags === undefined) tagsHere.set(counter, [tag]);
-      else tags.push(tag);
+      tagsHere.getOrInsert(counter, []).push(tag);
     }
     const fits = ({ counter, tagPrefix, side }: SketchItem) => {
       const isHere = tagsHere.get(counter)?.some((tag) => hasPrefix(tag, tagPrefix)) === true;

@@ -32,11 +32,7 @@ export function firstPage(records: readonly PartitionFrame[], bytesMax: number):
 /** The frames of each partition, in their order. */
 export function framesByPartition(records: readonly PartitionFrame[]): Map<string, Uint8Array[]> {
   const all = new Map<string, Uint8Array[]>();
-  for (const { partition, frame } of records) {
-    const frames = all.get(partition);
-    if (frames === undefined) all.set(partition, [frame]);
-    else frames.push(frame);
-  }
+  for (const { partition, frame } of records) all.getOrInsert(partition, []).push(frame);
   return all;
 }
 

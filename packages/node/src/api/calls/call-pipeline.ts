@@ -264,11 +264,7 @@ const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();
 
 /** Returns the compiled form of a schema. Compiles on first use, because most schemas are never used. */
 function compiled(schema: z.ZodType): z.ZodType {
-  const known = compiledSchemas.get(schema);
-  if (known !== undefined) return known;
-  const result = z.compile(schema);
-  compiledSchemas.set(schema, result);
-  return result;
+  return compiledSchemas.getOrInsertComputed(schema, () => z.compile(schema));
 }
 
 /** The `shape` of an error from `AppRouter`. */

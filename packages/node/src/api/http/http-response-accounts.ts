@@ -13,11 +13,7 @@ export class HttpResponseAccounts {
   }
 
   accountOf({ req: { socket } }: ServerResponse): ResponseAccount {
-    const known = this.#accounts.get(socket);
-    if (known !== undefined) return known;
-    const account = this.#open(socket);
-    this.#accounts.set(socket, account);
-    return account;
+    return this.#accounts.getOrInsertComputed(socket, () => this.#open(socket));
   }
 
   /**

@@ -24,9 +24,8 @@ export class QuerySlots {
       return undefined;
     }
     return new Promise((resolve) => {
-      const waiting = this.#waitingByCaller.get(caller) ?? [];
+      const waiting = this.#waitingByCaller.getOrInsert(caller, []);
       waiting.push(resolve);
-      this.#waitingByCaller.set(caller, waiting);
     });
   }
 

@@ -41,11 +41,9 @@ export class CatalogSync {
 
   /** Fetches a peer's entries and merges them into the local catalog. Concurrent calls share one fetch. */
   fetch(peerId: string): Promise<void> {
-    const running = this.#fetching.get(peerId);
-    if (running !== undefined) return running;
-    const run = this.#fetchAll(peerId).finally(() => this.#fetching.delete(peerId));
-    this.#fetching.set(peerId, run);
-    return run;
+    return this.#fetching.getOrInsertComputed(peerId, () =>
+      this.#fetchAll(peerId).finally(() => this.#fetching.delete(peerId)),
+    );
   }
 
   /**

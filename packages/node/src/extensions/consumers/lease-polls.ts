@@ -97,11 +97,6 @@ export class LeasePolls {
   }
 
   #entry(id: string): Cached {
-    let entry = this.#cache.get(id);
-    if (entry === undefined) {
-      entry = { id, readMs: Number.NEGATIVE_INFINITY };
-      this.#cache.set(id, entry);
-    }
-    return entry;
+    return this.#cache.getOrInsertComputed(id, () => ({ id, readMs: Number.NEGATIVE_INFINITY }));
   }
 }

@@ -176,9 +176,7 @@ export class FirstUses {
   }
 
   #ballotOf(partition: string): HeldBallot {
-    const held = this.#ballots.get(partition) ?? { starting: this.#takeOver(partition) };
-    this.#ballots.set(partition, held);
-    return held;
+    return this.#ballots.getOrInsertComputed(partition, () => ({ starting: this.#takeOver(partition) }));
   }
 
   /** Any failure ends the ballot, so that the next takeover completes its batch. */

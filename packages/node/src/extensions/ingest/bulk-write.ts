@@ -33,8 +33,7 @@ export class BulkWrite {
       isEnvelope: true,
       events: () => this.#events(),
       onAppended: (partition, count, error) => {
-        const results = this.#results.get(partition) ?? [];
-        this.#results.set(partition, results);
+        const results = this.#results.getOrInsert(partition, []);
         // Keep only the code and message, because an Error object would retain its stack trace.
         const shape = error && { code: error.code, message: error.message };
         for (let i = 0; i < count; i++) results.push(shape);

@@ -33,7 +33,5 @@ const logs = new WeakMap<Intake, RejectionLog>();
 
 /** Returns the log of the server that has received the request. */
 export function rejectionLogOf({ intake, context }: Exchange): RejectionLog {
-  const log = logs.get(intake) ?? new RejectionLog(context.clock, context.log);
-  logs.set(intake, log);
-  return log;
+  return logs.getOrInsertComputed(intake, () => new RejectionLog(context.clock, context.log));
 }

@@ -165,9 +165,7 @@ class BodyWriter {
   }
 
   #addRecord(partition: string, value: Uint8Array): Promise<void> | undefined {
-    const values = this.#batch.get(partition);
-    if (values === undefined) this.#batch.set(partition, [value]);
-    else values.push(value);
+    this.#batch.getOrInsert(partition, []).push(value);
     this.#batchBytes += value.length;
     const isFull =
       ++this.#batchRecords === LIMITS.batchRecordsMax ||

@@ -17,8 +17,7 @@ function packRuns({ id, runs }: Block) {
   const placeholders: [number, Uint8Array][] = [];
   let [position, counter] = [id, 0];
   for (const run of runs) {
-    const origin = origins.get(run.origin) ?? origins.size;
-    origins.set(run.origin, origin);
+    const origin = origins.getOrInsertComputed(run.origin, () => origins.size);
     if (run.placeholder !== undefined) placeholders.push([run.position, run.placeholder]);
     numbers.push(
       run.position - position,

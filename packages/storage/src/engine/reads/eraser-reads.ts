@@ -86,9 +86,7 @@ function readErasers(
 }
 
 function cacheOf(partition: Partition): EraserCache {
-  const cache = caches.get(partition) ?? { cleanSpans: new Map(), segments: new Map() };
-  caches.set(partition, cache);
-  return cache;
+  return caches.getOrInsertComputed(partition, () => ({ cleanSpans: new Map(), segments: new Map() }));
 }
 
 function forgetTrimmed({ cleanSpans, segments }: EraserCache, firstCounter: number): void {

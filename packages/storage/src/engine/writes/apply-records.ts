@@ -60,8 +60,10 @@ export function applyRecords(
   let [from, group] = [0, 0];
   for (const [name, to, adopting] of command.groups) {
     const partition = state.change(name);
-    const write = writes.get(partition) ?? new PartitionWrite(partition, command, adopting);
-    writes.set(partition, write);
+    const write = writes.getOrInsertComputed(
+      partition,
+      () => new PartitionWrite(partition, command, adopting),
+    );
     const encoded = shipped?.[group++];
     if (encoded !== undefined) memtable.close(partition);
     write.addAll(runs, from, to);

@@ -44,8 +44,7 @@ export class ReplicaTable {
   /** Updates a node's state for these partitions. Its other partitions are unchanged. */
   learn(node: string, partitions: readonly Held[]): void {
     if (!this.#held.has(node)) this.#changeAll();
-    const held = this.#held.get(node) ?? new Map<string, Held>();
-    this.#held.set(node, held);
+    const held = this.#held.getOrInsertComputed(node, () => new Map<string, Held>());
     for (const one of partitions) {
       if (one.records > 0) held.set(one.partitionId, one);
       else held.delete(one.partitionId);

@@ -73,8 +73,7 @@ export class FilterDispatch {
             (node) => node !== peers.self,
           );
       const key = [nodes[0], ...nodes.toSorted()].join('\n');
-      const group = groups.get(key) ?? { nodes, tasks: [] };
-      groups.set(key, group);
+      const group = groups.getOrInsertComputed(key, () => ({ nodes, tasks: [] }));
       group.tasks.push(task);
     }
     return [...groups.values()];

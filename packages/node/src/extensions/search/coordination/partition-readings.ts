@@ -35,8 +35,6 @@ export class PartitionReadings {
 
   /** Returns the partition's compiled time zone and log format. Throws BAD_REQUEST if they are invalid. */
   compiled(partition: string): Reading {
-    const reading = this.#compiled.get(partition) ?? readingOf(this.of(partition));
-    this.#compiled.set(partition, reading);
-    return reading;
+    return this.#compiled.getOrInsertComputed(partition, () => readingOf(this.of(partition)));
   }
 }

@@ -58,9 +58,7 @@ export class Evidence {
   }
 
   #plan(query: string): CompiledPlan {
-    const plan = this.#plans.get(query) ?? this.scope.matcher.compilePlan(planQuery(query));
-    this.#plans.set(query, plan);
-    return plan;
+    return this.#plans.getOrInsertComputed(query, () => this.scope.matcher.compilePlan(planQuery(query)));
   }
 
   match(

@@ -3,14 +3,19 @@
  * the three original nodes. It also kills the added nodes and aborts changes. It decides from the cluster's status
  * alone, since a failed command may have taken effect.
  */
+
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient, type MembershipOptions } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { Seeded } from '@mendlog/engine/conformance';
-import type { MembershipStatus } from '@mendlog/node';
-import { AddedNode } from './added-node.ts';
+import type { MembershipStatus, NodeOptions } from '@mendlog/node';
+import type { Child } from '@mendlog/testing/child';
+import { NODE_OPTIONS } from './chaos-node.ts';
 import { type Cluster, neighbourOf } from './cluster.ts';
 import { NODE_IDS } from './fault.ts';
+import { forkNode } from './node-child.ts';
+import type { StartupMessage } from './node-process.ts';
 import { PATIENCE_MS } from './polling.ts';
 
 export interface OperatorOptions {
@@ -148,5 +153,43 @@ export class Operator implements AsyncDisposable {
 
   #membersIn({ nodes }: MembershipStatus): AddedNode[] {
     return nodes.flatMap(({ id, role }) => (role === 'member' ? (this.#added.get(id) ?? []) : []));
+  }
+}
+
+/**
+ * A node that joins the cluster during a chaos run. It reaches the three original nodes through the fault-injecting
+ * network links of one of them. Each start changes its address.
+ */
+class AddedNode {
+  readonly id: string;
+  readonly #options: NodeOptions;
+  readonly #onLost: (why: MendlogError) => void;
+  #running: Child | undefined;
+
+  constructor(
+    id: string,
+    { folder, peers }: { readonly folder: string; readonly peers: Record<string, string> },
+    onLost: (why: MendlogError) => void,
+  ) {
+    this.id = id;
+    this.#options = { ...NODE_OPTIONS, id, dataDir: join(folder, id), peers, join: Object.values(peers) };
+    this.#onLost = onLost;
+  }
+
+  /** Starts the node unless it is running. A startup error is ignored, as the node may have been removed meanwhile. */
+  async start(): Promise<void> {
+    if (this.#running !== undefined) return;
+    const running = forkNode({ node: this.#options, clockShiftMs: 0, environment: {} });
+    this.#running = running;
+    const startup = await running.nextMessage<StartupMessage>();
+    if (startup !== undefined && 'failure' in startup) return await this.kill();
+    running.onLost((ending) =>
+      this.#onLost(new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${ending}`)),
+    );
+  }
+
+  async kill(): Promise<void> {
+    await this.#running?.stop();
+    this.#running = undefined;
   }
 }

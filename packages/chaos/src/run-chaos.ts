@@ -3,17 +3,24 @@
  * the history.
  */
 import { join } from 'node:path';
-import { type Client, createClient } from '@mendlog/client';
+import { type Client, createClient, textCodec } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/engine/conformance';
-import { type CheckReport, checkHistory, checkVersionChains, type History, ScanJudge } from '@mendlog/sim';
+import {
+  type CheckReport,
+  checkHistory,
+  checkVersionChains,
+  type FinalRecord,
+  type History,
+  type Operation,
+  ScanJudge,
+} from '@mendlog/sim';
 import { availableFaults } from './available-faults.ts';
-import { ChaosClient, PARTITIONS, Tally } from './chaos-client.ts';
+import { ChaosClient, KEYS, PARTITIONS, Tally, versionOf } from './chaos-client.ts';
 import { Cluster, neighbourOf } from './cluster.ts';
 import type { FaultKind } from './fault.ts';
 import { runFaults, runRollingRestart } from './fault-runner.ts';
 import { untilHealed } from './healing.ts';
-import { readEverything } from './last-reads.ts';
 import { Operator } from './operator.ts';
 import type { ChaosOptions } from './options.ts';
 import { keptBy, PartitionWorkload } from './partition-workload.ts';
@@ -139,4 +146,41 @@ function clientBeside(cluster: Cluster, number: number): Client {
   const url = cluster.network.urlsFor(node)[node];
   if (url === undefined) throw new MendlogError('INTERNAL', `${node} has no address`);
   return createClient({ nodes: [url], timeoutMs: CALL_TIMEOUT_MS });
+}
+
+const ALL = { consistency: 'ALL' } as const;
+
+/**
+ * Reads the final state into the history. `number` is the client's number there, and `kept` lists the append-only
+ * partitions of the partition workloads. Rejects if a call fails.
+ */
+async function readEverything(
+  client: Client,
+  { number, kept, recorder }: { number: number; kept: readonly string[]; recorder: Recorder },
+): Promise<void> {
+  for (const name of PARTITIONS) {
+    const partition = client.partition(name, { codec: textCodec });
+    for (const key of KEYS) {
+      const start = recorder.now();
+      const record = await partition.get(key, ALL);
+      const read: Operation = {
+        client: number,
+        op: 'get',
+        partition: name,
+        key,
+        value: record?.value ?? null,
+        version: record === undefined ? null : versionOf(record.version),
+        start,
+        end: recorder.now(),
+        outcome: 'ok',
+      };
+      await recorder.add(read);
+    }
+  }
+  for (const name of [...PARTITIONS, ...kept]) {
+    const records: FinalRecord[] = [];
+    for await (const { version, key, value } of client.partition(name, { codec: textCodec }).scan(ALL))
+      if (key === undefined) records.push({ version: versionOf(version), value });
+    await recorder.add({ op: 'final', partition: name, records });
+  }
 }

@@ -38,8 +38,12 @@ import { uidOf } from '@mendlog/transport/record-uid';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import { type EraseOptions, eraseWithCopies } from './admin/erase.ts';
 import type { PartitionAdmin } from './admin/partition-admin.ts';
-import type { UpdateOptions } from './admin/partition-options.ts';
-import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from './admin/partition-options.ts';
+import {
+  CHANGE_OPTION_NAMES,
+  type ChangeOptions,
+  type PartitionDetails,
+  type UpdateOptions,
+} from './admin/partition-options.ts';
 import {
   type AppendOptions,
   type CallOptions,

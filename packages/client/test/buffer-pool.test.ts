@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { acquireBuffer, releaseBuffer } from '../src/writes/buffer-pool.ts';
+import { acquireBuffer, releaseBuffer } from '../src/writes/write-run.ts';
 
 const MIB = 1024 * 1024;
 

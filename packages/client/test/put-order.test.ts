@@ -4,7 +4,7 @@ import { draftOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import type { NodeConnection } from '../src/connections/node-pool.ts';
 import { PutOrder, STRICT_MS } from '../src/writes/put-order.ts';
-import { REQUESTS_MAX, splitBatch } from '../src/writes/split-batch.ts';
+import { REQUESTS_MAX, splitBatch } from '../src/writes/write-request.ts';
 import { WriteRun } from '../src/writes/write-run.ts';
 
 const A = {} as NodeConnection;

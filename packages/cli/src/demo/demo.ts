@@ -3,17 +3,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { Client } from '@mendlog/client';
 import { makeDataDir } from '@mendlog/node/config';
 import { unlessAborted, untilStopped } from '../common/signals.ts';
 import type { ClusterProcesses } from '../local-cluster/cluster-processes.ts';
 import { type LocalClusterOptions, localCluster } from '../local-cluster/local-cluster-settings.ts';
 import { createPatientClient } from '../local-cluster/write-tracker.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
+import { safeText } from '../terminal/terminal-text.ts';
 import { DemoActions } from './actions.ts';
 import { EAGER_SCRUB } from './corrupt-block.ts';
 import { findInputs, readInputs } from './input.ts';
 import { runScenario } from './scenario.ts';
-import { showPatterns } from './show-patterns.ts';
 
 export interface DemoOptions extends LocalClusterOptions {
   readonly input?: readonly string[];
@@ -77,4 +78,25 @@ function printExamples(printer: MessagePrinter, cluster: ClusterProcesses, parti
   printer.say(`  curl '${url}/api/query?partition=*&q=_level:error&limit=3'`);
   printer.say(`  curl ${url}/api/hints/stats`);
   printer.say(`  curl '${url}/api/coordinator/jobs?limit=3'`);
+}
+
+const PROBLEMS = '_level:>=warn | patterns 8 by (_level, _partition)';
+const ANY = '* | patterns 8 by (_partition)';
+const LINE_LENGTH_MAX = 120;
+
+/** The demo's last step: what went wrong most often in the logs that it stored. */
+async function showPatterns(client: Client, printer: MessagePrinter, signal: AbortSignal): Promise<void> {
+  let { rows } = await client.query('*', PROBLEMS, { signal });
+  if (rows.length > 0)
+    printer.say(`9. the most frequent warnings and errors, from mendlog query '*' '${PROBLEMS}':`);
+  else {
+    ({ rows } = await client.query('*', ANY, { signal }));
+    printer.say(`9. no warnings or errors; the most frequent messages, from mendlog query '*' '${ANY}':`);
+  }
+  for (const { count, _level = '', _partition, pattern = '' } of rows) {
+    const line = safeText(
+      `${String(count).padStart(8)}  ${String(_level).padEnd(5)}  ${_partition}: ${pattern}`,
+    );
+    printer.say(line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX - 1)}…` : line);
+  }
 }

@@ -7,8 +7,7 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.ts';
 import type { GatewayApi } from '../local-cluster/gateway-api.ts';
-import { WriteTracker } from '../local-cluster/write-tracker.ts';
-import { generateLines } from './generated-lines.ts';
+import { type Lines, WriteTracker } from '../local-cluster/write-tracker.ts';
 import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.ts';
 import { must, type Steps } from './steps.ts';
 
@@ -164,4 +163,23 @@ async function compareReplicas(dataDir: string, written: WriteTracker): Promise<
     `${first.size} are stored and ${written.acknowledged} were acknowledged`,
   );
   return `${replicas.map((records) => records.size).join(', ')} records, equal one by one`;
+}
+
+/** Generates test lines of zero to a few thousand bytes, including invalid UTF-8. */
+function generateLines(partitions: readonly string[], linesEach: number): Lines[] {
+  return partitions.map((partition) => ({
+    partition,
+    lines: Array.from({ length: linesEach }, (_, i) => generateLine(partition, i)),
+  }));
+}
+
+function generateLine(partition: string, i: number): Uint8Array {
+  // Empty lines are valid records. All other lines are unique.
+  if (i % 97 === 0) return new Uint8Array(0);
+  const length = i % 89 === 0 ? 3000 : i % 160;
+  return Buffer.concat([
+    Buffer.from(`${partition} ${i} `),
+    Buffer.alloc(length, i % 251),
+    Buffer.from([0, 0xff, 0xc3, 0x28, 13]),
+  ]);
 }

@@ -1,13 +1,13 @@
 /** `mendlog status`: shows the health of the cluster and the problems of each node. */
 
 import { messageOf } from '@mendlog/core';
-import type { Health } from '@mendlog/node';
+import type { Disks, Health } from '@mendlog/node';
 import { TRY_AGAIN } from '../common/exit-status.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { restCall } from '../connection/rest-call.ts';
 import { counted, shownUrl } from '../terminal/format-numbers.ts';
-import { printRows } from '../terminal/table.ts';
+import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
 import { safeText } from '../terminal/terminal-text.ts';
-import { printDisks } from './disk-status.ts';
 import { warnOfLosses } from './losses.ts';
 import { warnIfPaused } from './paused-repair.ts';
 
@@ -168,4 +168,45 @@ function repairProblems(
     ...(isRepairPaused ? ['repair is paused'] : []),
     ...(pausedJobs === undefined ? [] : [`${counted(pausedJobs.count, 'repair job')} paused`]),
   ];
+}
+
+const NODE_COLUMNS: Columns<Disks['nodes'][number]> = {
+  node: ({ node }) => node,
+  'free disk': ({ diskFreeBytes }) => sizeCell(diskFreeBytes),
+  'disk size': ({ diskTotalBytes }) => sizeCell(diskTotalBytes),
+  'days left': ({ diskDaysLeft }) => diskDaysLeft?.toFixed(1) ?? '-',
+};
+
+const PARTITION_COLUMNS: Columns<Disks['partitions'][number]> = {
+  partition: ({ partitionId }) => partitionId,
+  'on disk': ({ storedBytes }) => sizeCell(storedBytes),
+};
+
+/** The disk part of `mendlog status`: the free space of each node, and the size of each partition. */
+async function printDisks(
+  url: string,
+  {
+    partitionsMax = Number.POSITIVE_INFINITY,
+    ...options
+  }: ClusterOptions & { readonly partitionsMax?: number },
+  signal: AbortSignal,
+): Promise<void> {
+  const pageAfter = (cursor: string): Promise<Disks> =>
+    restCall(`${url}/api/disks?limit=1000&cursor=${cursor}`, { signal });
+  let page = await pageAfter('');
+  const { nodes, partitions } = page;
+  while (page.next !== undefined) {
+    page = await pageAfter(page.next);
+    partitions.push(...page.partitions);
+  }
+  printRows(nodes, NODE_COLUMNS, options);
+  if (partitions.length === 0) return;
+  if (options.json !== true) process.stdout.write('\n');
+  printRows(
+    partitions.sort((a, b) => b.storedBytes - a.storedBytes).slice(0, partitionsMax),
+    PARTITION_COLUMNS,
+    options,
+  );
+  if (partitions.length > partitionsMax)
+    process.stdout.write(`and ${partitions.length - partitionsMax} more: see mendlog status --disk\n`);
 }

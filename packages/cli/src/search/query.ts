@@ -1,6 +1,6 @@
 /** `mendlog query`: prints the rows of a query, or follows a filter. */
 
-import type { Client } from '@mendlog/client';
+import { bytesCodec, type Client, type SearchOptions } from '@mendlog/client';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import {
@@ -12,17 +12,18 @@ import {
   parseFilter,
   parsePipeline,
   planQuery,
+  QUERY_LIMITS,
   type QueryRow,
+  splitPipeline,
   withTimesIn,
 } from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
-import { RecordPrinter } from '../records/print-records.ts';
-import { type ContextFlags, withContext } from './context-flags.ts';
-import { followRows } from './follow-rows.ts';
+import { type PrintedRecord, RecordPrinter } from '../records/print-records.ts';
+import { warn } from '../terminal/standard-error.ts';
+import { type FollowOptions, follow } from './follow.ts';
 import { expectPartitions, patternsOf } from './partition-argument.ts';
 import { PageWarnings } from './query-warnings.ts';
 import { type RowFormat, RowLines } from './row-lines.ts';
-import { storedRecords } from './stored-records.ts';
 
 export interface QueryCommandOptions extends ClusterOptions, RowFormat, ContextFlags {
   readonly fromTime?: number;
@@ -111,4 +112,77 @@ export async function runQuery(
   else for await (const rows of batches) await lines.print(rows);
   await lines.end();
   return 0;
+}
+
+interface ContextFlags {
+  readonly afterContext?: number;
+  readonly beforeContext?: number;
+  readonly context?: number;
+  readonly limit?: number;
+}
+
+/**
+ * Rewrites a query so that `-A`, `-B` and `-C` become a `stream_context` pipe. With context lines, `--limit` counts
+ * matches instead of rows, so it becomes a pipe too. Throws BAD_REQUEST if the flags are too large or conflict with the
+ * query.
+ */
+function withContext(query: string, flags: ContextFlags): { query: string; limit: number | undefined } {
+  const { context, beforeContext: before = context, afterContext: after = context, limit } = flags;
+  const { pipes } = parsePipeline(query);
+  const at = pipes.findIndex(({ kind }) => kind === 'context');
+  const hasFlags = before !== undefined || after !== undefined;
+  if (at < 0 && !hasFlags) return { query, limit };
+  if (at >= 0 && hasFlags)
+    throw new MendlogError('BAD_REQUEST', 'use either -A, -B and -C, or stream_context');
+  if (hasFlags && pipes.some(({ kind }) => kind === 'stats' || kind === 'sort'))
+    throw new MendlogError('BAD_REQUEST', '-A, -B and -C take a query that does not sort or aggregate');
+  const { contextLinesMax } = QUERY_LIMITS;
+  if (Math.max(before ?? 0, after ?? 0) > contextLinesMax)
+    throw new MendlogError('BAD_REQUEST', `-A, -B and -C take at most ${contextLinesMax} lines`);
+  const parts = splitPipeline(query);
+  if (hasFlags) parts.push(` stream_context before ${before ?? 0} after ${after ?? 0}`);
+  if (limit !== undefined) parts.splice(hasFlags ? -1 : at + 1, 0, ` limit ${limit} `);
+  return { query: parts.join('|'), limit: undefined };
+}
+
+/** `mendlog query -f`: the rows of the earlier matches, and of each new one. */
+function followRows(
+  client: Client,
+  options: FollowOptions,
+  pages: (limit: number) => AsyncIterable<readonly QueryRow[]>,
+): AsyncGenerator<QueryRow[]> {
+  return follow<QueryRow>(client, options, {
+    async *newest(limit) {
+      for await (const rows of pages(limit))
+        for (const row of rows)
+          yield {
+            item: row,
+            partition: String(row._partition),
+            version: String(row._version),
+            bytes: JSON.stringify(row).length,
+          };
+    },
+    itemOf: ({ row }) => row(),
+  });
+}
+
+/** The records that match a filter, as they were stored, for `--format`. */
+async function* storedRecords(
+  client: Client,
+  options: FollowOptions & { readonly isFollowing: boolean },
+  range: SearchOptions<Uint8Array>,
+): AsyncGenerator<PrintedRecord> {
+  const { patterns, query, isFollowing } = options;
+  const onPartitions = (found: readonly string[]) => isFollowing || expectPartitions(patterns, found);
+  const search = (limit: number | undefined) =>
+    client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions, onWarning: warn });
+  if (!isFollowing) return yield* search(options.limit);
+  const batches = follow<PrintedRecord>(client, options, {
+    async *newest(limit) {
+      for await (const hit of search(limit))
+        yield { item: hit, partition: hit.partition, version: hit.version, bytes: hit.value.length };
+    },
+    itemOf: ({ record }) => record,
+  });
+  for await (const records of batches) yield* records;
 }

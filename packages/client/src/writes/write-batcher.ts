@@ -9,7 +9,7 @@
  *
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It keeps
  * its deadline and its position in call order. So do the writes queued for a node that is bypassed. Of those in flight
- * there, only appends move (split-batch.ts), and later puts of a key wait for earlier ones (put-order.ts).
+ * there, only appends move (write-request.ts), and later puts of a key wait for earlier ones (put-order.ts).
  */
 
 import { type Draft, draftBytes, groupValues, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
@@ -31,9 +31,8 @@ import { RejectedWrites } from './rejected-writes.ts';
 import { RunQueue } from './run-queue.ts';
 import type { SeenCounters } from './seen-counters.ts';
 import { mayBeLost, type Sent } from './silent-peers.ts';
-import { splitBatch } from './split-batch.ts';
 import { callOf, failAs } from './write-errors.ts';
-import { type Outcome, sendUnits, unitsOf, type WriteUnit } from './write-request.ts';
+import { type Outcome, sendUnits, splitBatch, unitsOf, type WriteUnit } from './write-request.ts';
 import {
   type Atomic,
   isOrdered,

@@ -2,12 +2,18 @@
  * The wire form of a request's runs, and of their outcomes. A serial partition's writes of every kind take the same
  * call, so that they arrive in the order of sending.
  */
-import { MendlogError, packedRunsBytes, packRuns } from '@mendlog/core';
+import { groupValues, MendlogError, packedRunsBytes, packRuns } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { NodeConnection } from '../connections/node-pool.ts';
-import { acquireBuffer, releaseBuffer } from './buffer-pool.ts';
 import type { SentGroup } from './head-limits.ts';
-import { isSameLevel, type Stored, type WriteHow, type WriteRun } from './write-run.ts';
+import {
+  acquireBuffer,
+  isSameLevel,
+  releaseBuffer,
+  type Stored,
+  type WriteHow,
+  type WriteRun,
+} from './write-run.ts';
 
 export type Outcome = Stored | MendlogError;
 
@@ -88,4 +94,39 @@ export function outcomesIn({ counters, acks, origins, originOf, refused }: Packe
   );
   for (const [i, refusal] of refused) outcomes[i] = MendlogError.fromShape(refusal);
   return outcomes;
+}
+
+/** The maximum number of requests for a batch. The last one takes whatever is left, and does not fail over. */
+export const REQUESTS_MAX = 8;
+
+/**
+ * Splits a batch into requests, so that its appends can move to another node while its puts and deletes keep waiting.
+ * The requests alternate between the two kinds, and each partition's writes stay in call order. The puts of one key
+ * may fall into different requests, so the sender must admit each later request again (put-order.ts).
+ *
+ * Returns the requests in the order in which they must be sent. `mayReorder` says whether a partition's appends may
+ * overtake its puts. A serial partition has one request with appends in flight, so its writes stay together.
+ */
+export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) => boolean): WriteRun[][] {
+  if (batch[0]?.how.isSerial || batch.every(({ isRepeatable }) => isRepeatable === batch[0]?.isRepeatable))
+    return [batch];
+  // Requests with an even index have the appends.
+  const indexes = new Map<WriteRun, number>();
+  for (const [partition, runs] of groupValues(batch, (run) => [run.partition, run])) {
+    const keepsOrder = !mayReorder(partition);
+    let index = 0;
+    for (const run of runs) {
+      if (!keepsOrder) index = 0;
+      if (run.isRepeatable !== (index % 2 === 0)) index++;
+      indexes.set(run, index);
+    }
+    if (index < REQUESTS_MAX) continue;
+    // The puts of one key in separate requests wait for each other, which would send only one in each round trip.
+    const keys = runs.flatMap((run) => run.putKeys());
+    const shared = new Set(keys).size < keys.length ? 1 : REQUESTS_MAX - 1;
+    for (const run of runs) if ((indexes.get(run) ?? 0) >= shared) indexes.set(run, REQUESTS_MAX - 1);
+  }
+  const requests = Array.from({ length: REQUESTS_MAX }, (): WriteRun[] => []);
+  for (const run of batch) requests[indexes.get(run) ?? 0]?.push(run);
+  return requests.filter(({ length }) => length > 0);
 }

@@ -22,7 +22,6 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodeConnection } from '../connections/node-pool.ts';
 import type { AppendRetries } from './append-retries.ts';
-import { acquireBuffer, releaseBuffer } from './buffer-pool.ts';
 import type { ReroutedWrite } from './rejected-writes.ts';
 import { failAs } from './write-errors.ts';
 
@@ -286,4 +285,31 @@ export function isSameLevel(a: WriteHow, b: WriteHow): boolean {
   if (a.level === b.level) return true;
   if (typeof a.level !== 'object' || typeof b.level !== 'object') return false;
   return a.level.r === b.level.r && a.level.w === b.level.w;
+}
+
+const BYTES_MIN = 256;
+/** The idle bytes kept per buffer size, which is also the largest pooled size. A process keeps 13 MiB at most. */
+const IDLE_BYTES_MAX = 1024 * 1024;
+
+/**
+ * The idle buffers, indexed by the base-2 logarithm of their size. They are reused because allocating and collecting one
+ * costs more than filling it. A buffer that is never released is garbage collected.
+ */
+const idle = Array.from({ length: exponentOf(IDLE_BYTES_MAX) + 1 }, (): Uint8Array[] => []);
+
+/** Returns a buffer of at least this size, with arbitrary contents. */
+export function acquireBuffer(bytes: number): Uint8Array {
+  if (bytes > IDLE_BYTES_MAX) return new Uint8Array(bytes);
+  const exponent = exponentOf(bytes);
+  return idle[exponent]?.pop() ?? new Uint8Array(1 << exponent);
+}
+
+/** Takes back a buffer from `acquireBuffer()`. Neither it nor a view of it may be used afterwards. */
+export function releaseBuffer(buffer: Uint8Array): void {
+  const buffers = idle[exponentOf(buffer.length)];
+  if (buffers !== undefined && buffers.length * buffer.length < IDLE_BYTES_MAX) buffers.push(buffer);
+}
+
+function exponentOf(bytes: number): number {
+  return 32 - Math.clz32(Math.max(bytes, BYTES_MIN) - 1);
 }

@@ -40,6 +40,7 @@ export {
   type CatalogSeal,
   CatalogState,
   type Learned,
+  placedGroups,
 } from './catalog/catalog-state.ts';
 export {
   configuredEntry,
@@ -55,7 +56,6 @@ export {
 } from './catalog/entry-content.ts';
 export { LOG_FORMAT_LENGTHS_MAX } from './catalog/log-format.ts';
 export { mergePartitions } from './catalog/merge-partitions.ts';
-export { placedGroups } from './catalog/placed-groups.ts';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.ts';
 export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/common-time.ts';
 export type { ClockReading } from './clock/trusted-time.ts';

@@ -1,6 +1,6 @@
 // A replica rejects writes from a coordinator that assumes too few replicas for the partition.
 import { expect, test } from 'vitest';
-import { placedGroups } from '../../src/cluster/catalog/placed-groups.ts';
+import { placedGroups } from '../../src/cluster/catalog/catalog-state.ts';
 import { packItems } from '../../src/protocol/packed.ts';
 import { encodeFrame } from '../../src/record/record.ts';
 import { utf8, version } from '../support/bytes.ts';

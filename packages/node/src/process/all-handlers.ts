@@ -6,8 +6,13 @@ import { authorizedRecords, type RecordParts } from '../api/calls/authorization/
 import { scopedHandler } from '../api/calls/authorization/scoped-handler.ts';
 import type { Nodes } from '../api/calls/cluster-nodes.ts';
 import { routedOnGateway, routedOnNode } from '../api/calls/forwarding.ts';
-import type { ClientCalls, HandlersOf, SomeHandlers } from '../api/calls/handler-table.ts';
-import { entryOf, withDerivedHandlers } from '../api/calls/handler-table.ts';
+import {
+  type ClientCalls,
+  entryOf,
+  type HandlersOf,
+  type SomeHandlers,
+  withDerivedHandlers,
+} from '../api/calls/handler-table.ts';
 import { type NodeState, replicaOnNode } from '../api/calls/node-handlers.ts';
 import type { Identity } from '../protocol/identity.ts';
 import { peerHandlers } from '../replica/peer-handlers/all-handlers.ts';

@@ -22,14 +22,16 @@ import {
 } from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { atIterationEnd, SharedCalls } from '@mendlog/transport/shared-calls';
+import type { CommonParts } from '../peers/common-parts.ts';
 import type { PeerCalls, Peers } from '../peers/peers.ts';
 import type { Placement } from '../peers/placement.ts';
 import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.ts';
+import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.ts';
 import type { RequestedLevel } from '../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
 import { callHedged, METADATA_LATE_MS } from './hedged-calls.ts';
-import { type FetchOutline, sharingOutlineCalls } from './shared-outlines.ts';
 import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ranges.ts';
 
 export interface PartitionSurveyOptions {
@@ -232,4 +234,38 @@ function tooFew(
     return new MendlogError('READ_TIMEOUT', `${missing.join(', ')} did not respond in time`, { details });
   const message = `${needed} replicas are needed and ${missing.join(', ')} cannot be reached or are still recovering`;
   return new MendlogError('UNAVAILABLE', message, { details });
+}
+
+interface OutlineSources extends CommonParts<'runtime' | 'readTimeoutMs'> {
+  readonly peers: Pick<Peers, 'connectionTo'>;
+}
+
+type PeerRequest = OutlineRequest & { readonly replicas: number };
+
+type FetchOutline = (node: string, request: PeerRequest) => Promise<Outline>;
+
+/**
+ * Lets the outline requests of one event-loop iteration share a few calls per peer. An outline is a replica's digests
+ * for part of a partition, which a search compares across a quorum.
+ */
+function sharingOutlineCalls({ runtime, peers, readTimeoutMs: timeoutMs }: OutlineSources): FetchOutline {
+  const calls = new SharedCalls<PeerRequest, OutlineOutcome>({
+    itemsMax: LIMITS.searchOutlinesMax,
+    // When a replica is late, a separate timer sends each request to the next one. Those should share calls too.
+    untilDue: atIterationEnd(runtime),
+  });
+  return async (node, request) => {
+    // A connection is bound to a membership epoch, so a call never mixes epochs.
+    const connection = peers.connectionTo(node);
+    const outcome = await calls.submit(connection, request, async (all) => {
+      const outcomes: OutlineOutcome[] = [];
+      while (outcomes.length < all.length) {
+        const requests = all.slice(outcomes.length);
+        outcomes.push(...(await connection.call.peer.outlines.query({ requests }, { timeoutMs })));
+      }
+      return outcomes;
+    });
+    if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
+    return outcome;
+  };
 }

@@ -4,6 +4,7 @@ import { decodeItems, LIMITS, MendlogError, type VersionRange } from '@mendlog/c
 import {
   exclusionFor,
   levelText,
+  type RangeDigest,
   type RangeQuery,
   RangeReadCoordinator,
   type RangeReadPorts,
@@ -13,12 +14,14 @@ import {
 } from '@mendlog/core/quorum';
 import { Abandonment, type Cancellation } from '@mendlog/transport/abandonment';
 import type { Timer } from '@mendlog/transport/runtime';
+import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../peers/common-parts.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Placement } from '../peers/placement.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
 import { unpackPages } from '../protocol/packed-pages.ts';
+import type { DigestsOutcome, DigestsRequest } from '../protocol/peer-calls/read-calls.ts';
 import { serveRanges } from '../protocol/range-server.ts';
 import type { LevelOf, ReadOutcome, RequestedLevel } from '../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.ts';
@@ -29,7 +32,6 @@ import type { RequestSettings } from '../settings/node-settings.ts';
 import type { ForegroundLoad } from './foreground-load.ts';
 import type { KeyReads } from './key-reads.ts';
 import { replicaPorts } from './replica-ports.ts';
-import { sharingDigestCalls } from './shared-digests.ts';
 
 export interface RangeReadsOptions
   extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepair' | 'readRepairChance'>,
@@ -196,5 +198,47 @@ function rangeReadPorts(options: RangeReadsOptions, reads: () => RangeReadCoordi
     drop: (ask) => calls.get(ask)?.abandon(requestAbandoned()),
     repairs: () => metrics.readRepair(),
     comparesAll: () => runtime.random() < readRepairChance && !load.isBusy(),
+  };
+}
+
+interface CallOptions {
+  readonly signal: Cancellation;
+  readonly timeoutMs: number;
+}
+
+interface SharedRequest {
+  readonly request: DigestsRequest;
+  readonly options: CallOptions;
+}
+
+type FetchDigests = (
+  node: string,
+  request: DigestsRequest,
+  options: CallOptions,
+) => Promise<readonly RangeDigest[]>;
+
+/** The most records that a shared call covers, so that a read by ID never waits for a long scan. */
+const SHARED_RECORDS_MAX = 256;
+
+/** Lets the digest requests of small reads in different partitions share one call to a replica. */
+function sharingDigestCalls(peers: Pick<Peers, 'connectionTo'>): FetchDigests {
+  const calls = new SharedCalls<SharedRequest, DigestsOutcome>({
+    loadOf: ({ request }) => request.ranges.reduce((sum, { limit }) => sum + limit, 0) / SHARED_RECORDS_MAX,
+    ifMissing() {
+      throw new MendlogError('MALFORMED', 'the response lacks a requested digest');
+    },
+  });
+  return async (node, request, options) => {
+    // A connection is bound to a membership epoch, so a call never mixes epochs.
+    const connection = peers.connectionTo(node);
+    const { digests, digestsOfEach } = connection.call.peer;
+    const outcome = await calls.submit(connection, { request, options }, async (all) => {
+      if (all.length === 1) return [await digests.query(request, options)];
+      // A shared call is not cancelled with one of its reads, and lasts as long as the longest of them.
+      const timeoutMs = Math.max(...all.map((one) => one.options.timeoutMs));
+      return await digestsOfEach.query({ requests: all.map((one) => one.request) }, { timeoutMs });
+    });
+    if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
+    return outcome.digests;
   };
 }

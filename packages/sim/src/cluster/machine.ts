@@ -10,6 +10,7 @@ import type { Log, NodeOptions } from '@mendlog/node';
 import {
   type NodeHandlers,
   NodeHealingHistory,
+  type OpenSideFile,
   type ReplicationObserver,
   type RunningNode,
   startNode,
@@ -21,11 +22,10 @@ import { BlockVolume } from '../storage/block-volume.ts';
 import type { Network } from '../world/network.ts';
 import { type ClockError, SimProcess } from '../world/process.ts';
 import type { World } from '../world/world.ts';
-import { Disk, kernel } from './disk.ts';
+import { Disk, FLUSH_MS_MAX, kernel } from './disk.ts';
 import { notesOf, SimLineage } from './metadata.ts';
 import { openMirrored } from './mirrored-store.ts';
 import { createServer } from './server.ts';
-import { sideFilesOn } from './side-files.ts';
 import { SimStore, type StoreObserver } from './store.ts';
 
 /** The matcher of all simulated nodes. Its cache must be emptied before a run, or a replay could differ. */
@@ -243,4 +243,38 @@ export class Machine {
     };
     return { debug: note, info: note, warn: note };
   }
+}
+
+/** The files beside a store, on a simulated disk. A save is atomic, and a crash loses one that is in progress. */
+function sideFilesOn(disk: Disk, process: SimProcess): OpenSideFile {
+  return ({ name, shape }) => {
+    let saving: Promise<boolean> | undefined;
+    const save = (content: object): Promise<boolean> => {
+      if (saving !== undefined || disk.isFull) return Promise.resolve(false);
+      const text = JSON.stringify(content);
+      saving = new Promise((resolve) =>
+        disk.after(process.random() * (FLUSH_MS_MAX + disk.slowMsMax), () =>
+          process.run(() => {
+            disk.sideFiles.set(name, text);
+            saving = undefined;
+            resolve(true);
+          }),
+        ),
+      );
+      return saving;
+    };
+    return {
+      problem: undefined,
+      load() {
+        const text = disk.sideFiles.get(name);
+        // A node that cannot read what it has saved fails to start, which is a violation.
+        return text === undefined ? undefined : shape.parse(JSON.parse(text));
+      },
+      save,
+      async close(last) {
+        await saving;
+        if (last !== undefined) await save(last);
+      },
+    };
+  };
 }

@@ -1,15 +1,18 @@
 /** The checks at the end of a run: of the disks, and of the histories that the clients have recorded. */
+
+import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
 import { checkExactlyOnce } from '../checkers/appends.ts';
 import { checkHistory } from '../checkers/check-history.ts';
 import { describeReport } from '../checkers/describe-report.ts';
 import { checkUniqueVersions } from '../checkers/versions.ts';
 import type { History } from '../history/history.ts';
-import type { FinalRead } from '../history/history-line.ts';
+import type { FinalRead, Operation } from '../history/history-line.ts';
 import { kindOfPartition, type PartitionKind } from '../scenario.ts';
 import { differenceOfStores } from '../storage/compare-stores.ts';
 import type { WorkloadContext } from '../workloads/workload.ts';
-import { checkAbandonedWrites } from './abandoned-writes.ts';
+import type { World } from '../world/world.ts';
 import { checkKeysKept } from './final-state.ts';
+import type { RecordLedger } from './record-ledger.ts';
 
 export function checkDisks({ cluster, monitors, recorder }: WorkloadContext): void {
   for (const { id, blockStore, disk } of cluster.members) {
@@ -52,4 +55,33 @@ export function checkHistories(
       const message = describeReport({ ...report, violations: [violation], violationCount: 1 }).join('\n');
       world.violated(report.invariant, message, violation.partition, endMs || world.scheduler.nowMs);
     }
+}
+
+/**
+ * Checks I27: a put that its client has abandoned never overwrites that client's next acknowledged write of the key.
+ * Linearizability alone would allow it, since a write with an unknown outcome may take effect at any later time.
+ */
+function checkAbandonedWrites(world: World, ledger: RecordLedger, operations: readonly Operation[]): void {
+  for (const put of operations) {
+    if (put.op !== 'put' || put.outcome !== 'unknown') continue;
+    const { partition, key, value } = put;
+    // Values are unique, so a value identifies its write.
+    const stored = ledger
+      .all(partition)
+      .find(({ frame }) => Buffer.from(decodeFrame(frame).value).toString() === value);
+    if (stored === undefined) continue;
+    world.count('abandoned put stored');
+    for (const { version } of operations.filter((other) => isLaterWrite(other, put)))
+      if (version !== null && compareVersions(stored.version, version) > 0)
+        world.violated(
+          'I27',
+          `the abandoned put of ${key}=${value} is ${stored.name}, and its client then wrote ${formatVersion(version)}`,
+          partition,
+        );
+  }
+}
+
+function isLaterWrite(other: Operation, { client, partition, key, end }: Operation): boolean {
+  const isSameKey = other.partition === partition && other.key === key;
+  return isSameKey && other.op !== 'get' && other.client === client && end !== null && other.start > end;
 }

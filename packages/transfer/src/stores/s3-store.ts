@@ -1,10 +1,13 @@
 /** An object store in S3 or a compatible service. The SDK finds the credentials, the region and the endpoint. */
+
+import { readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type * as Sdk from '@aws-sdk/client-s3';
 import { type Backoff, backoffMs, codeOf, MendlogError, messageOf, namesOf } from '@mendlog/core';
 import { optionalPackage } from '../optional-package.ts';
 import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.ts';
-import { compatibleRegion } from './s3-region.ts';
 
 /** Overrides the standard AWS environment variables and files. */
 export interface S3Options {
@@ -234,4 +237,30 @@ async function configuredEndpoint(sdk: typeof Sdk): Promise<string | undefined> 
  */
 function statusOf(thrown: unknown): number {
   return Object(thrown).$metadata?.httpStatusCode ?? 0;
+}
+
+const FALLBACK = 'us-east-1';
+
+/** Provides the region of an S3-compatible service. Most have no regions, but each request is signed with one. */
+function compatibleRegion(sdk: typeof Sdk): () => Promise<string> {
+  let region: Promise<string> | undefined;
+  return () => (region ??= configuredRegion(sdk).catch(() => FALLBACK));
+}
+
+/**
+ * Returns the region from the environment or the AWS files, or else FALLBACK. The SDK's own lookup ends at the EC2
+ * metadata service, which is slow to fail elsewhere, so it runs only if a file has a region.
+ */
+async function configuredRegion(sdk: typeof Sdk): Promise<string> {
+  const { AWS_REGION, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE } = process.env;
+  if (AWS_REGION) return AWS_REGION;
+  const files = [AWS_CONFIG_FILE || '~/.aws/config', AWS_SHARED_CREDENTIALS_FILE || '~/.aws/credentials'];
+  const texts = await Promise.all(
+    files.map((file) =>
+      readFile(file.startsWith('~/') ? join(homedir(), file.slice(2)) : file, 'utf8').catch(() => ''),
+    ),
+  );
+  return texts.some((text) => /^[ \t]*region[ \t]*=/m.test(text))
+    ? await new sdk.S3Client({}).config.region()
+    : FALLBACK;
 }

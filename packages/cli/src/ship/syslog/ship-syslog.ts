@@ -2,13 +2,14 @@
  * Ships syslog messages unchanged, all to one partition. They are parsed only by queries, so nothing in a message
  * decides where it is stored.
  */
+
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '@mendlog/node/config';
 import { untilStopped } from '../../common/signals.ts';
 import { counted } from '../../terminal/format-numbers.ts';
 import { warn } from '../../terminal/standard-error.ts';
 import type { BatchWriter } from '../batch-writer.ts';
-import { kernelDropCounter } from './kernel-drops.ts';
 import { listenAddresses, type SyslogOptions, urlOf } from './listen-options.ts';
 import { type Listener, listen } from './listeners.ts';
 import { MessageQueue } from './message-queue.ts';
@@ -97,4 +98,37 @@ async function listenOnAll(options: SyslogOptions, queue: MessageQueue): Promise
 
 async function closeAll(listeners: readonly Listener[]): Promise<boolean> {
   return (await Promise.all(listeners.map((listener) => listener.close()))).every(Boolean);
+}
+
+const [INODE_COLUMN, DROPS_COLUMN] = [9, 12];
+
+/**
+ * Returns a function that counts the datagrams that the kernel drops because the buffer of a UDP socket is full. It
+ * covers the sockets that are open now, and keeps its count after they close. Only Linux reports them.
+ */
+function kernelDropCounter(): () => number {
+  const descriptors = ifAvailable(() => readdirSync('/proc/self/fd')) ?? [];
+  const own = new Set(descriptors.map((fd) => ifAvailable(() => readlinkSync(`/proc/self/fd/${fd}`))));
+  let drops = 0;
+  return () => {
+    const sockets = ['udp', 'udp6']
+      .flatMap(
+        (table) => ifAvailable(() => readFileSync(`/proc/self/net/${table}`, 'utf8').split('\n')) ?? [],
+      )
+      .map((row) => row.trim().split(/\s+/))
+      .filter((columns) => own.has(`socket:[${columns[INODE_COLUMN]}]`));
+    drops = Math.max(
+      drops,
+      sockets.reduce((sum, columns) => sum + Number(columns[DROPS_COLUMN] ?? 0), 0),
+    );
+    return drops;
+  };
+}
+
+function ifAvailable<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
 }

@@ -16,13 +16,16 @@
 import { LIMITS } from '../../common/limits.ts';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
+import type { ApplyResult } from '../../ports/store.ts';
 import type {
   CatalogEntry,
   CatalogSlot,
   PartitionOptions,
   ProposedEntry,
 } from '../../ports/stored/catalog.ts';
+import { itemAt, type PackedGroup } from '../../protocol/packed.ts';
 import { placedAs } from '../../record/partition-name.ts';
+import { frameVersion } from '../../record/record.ts';
 import {
   checkCounterJump,
   compareVersions,
@@ -436,4 +439,32 @@ function tooMany(): MendlogError {
     'OVERLOADED',
     `no more than ${LIMITS.catalogEntriesMax} partitions can be created or dropped`,
   );
+}
+
+interface PlacedGroups {
+  readonly taken: readonly PackedGroup[];
+  readonly fenced: ApplyResult['fenced'];
+}
+
+/**
+ * Splits groups of records into those that this node may store and those that it rejects. `replicas` holds the
+ * replication factor that the coordinator assumes for each group; see CatalogState.isPlacedHere(). The retry of a
+ * rejected write gets a higher version, and goes to the current replicas.
+ */
+export function placedGroups(
+  groups: readonly PackedGroup[],
+  catalog: Pick<CatalogState, 'isPlacedHere'>,
+  replicas: readonly number[] = [],
+): PlacedGroups {
+  const isPlaced = ({ partition }: PackedGroup, index: number) =>
+    catalog.isPlacedHere(partition, replicas[index]);
+  if (groups.every(isPlaced)) return { taken: groups, fenced: [] };
+  const refused = groups.filter((group, index) => group.ends.length > 0 && !isPlaced(group, index));
+  return {
+    taken: groups.filter((group) => !refused.includes(group)),
+    fenced: refused.map((group) => {
+      const last = itemAt(group, group.ends.length - 1);
+      return { partition: group.partition, fencedTo: frameVersion(last).counter };
+    }),
+  };
 }

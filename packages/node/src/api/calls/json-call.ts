@@ -5,6 +5,7 @@
 import { type ErrorCode, MendlogError } from '@mendlog/core';
 import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
 import { z } from 'zod';
+import { isObject } from '../../common/is-object.ts';
 import {
   type CallPolicy,
   type CallType,
@@ -22,7 +23,6 @@ import {
   t,
 } from './call-pipeline.ts';
 import { trpcCodeOf } from './error-shape.ts';
-import { isPaged, pageInputOf } from './infinite-queries.ts';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 /** A REST route: an HTTP method and a path, in which `:name` stands for one path segment. */
@@ -120,4 +120,24 @@ export function mutation<Input extends z.ZodType, Output extends z.ZodType, R ex
   const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
   const procedure: typeof built = Object.assign((request: TrpcCall) => handleTrpc(declared, request), built);
   return Object.assign(procedure, { declared });
+}
+
+/** Whether tRPC's clients offer an infinite query for this call. */
+function isPaged({ type, input }: Declaration): boolean {
+  return type === 'query' && input instanceof z.ZodObject && 'cursor' in input.shape;
+}
+
+/**
+ * Returns the input as the call declares it: tRPC's infinite queries add `direction`, and may begin with a `cursor` of
+ * null. Throws BAD_REQUEST for a request for the previous page.
+ */
+function pageInputOf(given: unknown): unknown {
+  if (!isObject(given)) return given;
+  const { direction = 'forward', cursor, ...input } = given;
+  if (direction !== 'forward')
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'direction: expected "forward": a cursor leads only to the next page',
+    );
+  return cursor === null || cursor === undefined ? input : { ...input, cursor };
 }

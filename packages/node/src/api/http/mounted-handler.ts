@@ -9,8 +9,10 @@ import type { RouteTable } from './find-route.ts';
 import { checkHandlerOptions, type HandlerOptions } from './handler-options.ts';
 import { type GatedExchange, LoginGate } from './login-gate.ts';
 import { refuseSocket } from './malformed-request.ts';
-import { refuseInProtocol } from './protocol-refusal.ts';
+import { mediaTypeOf } from './request-body.ts';
 import type { RequestRouter } from './request-router.ts';
+import { refuse } from './rest-responses.ts';
+import type { SendError } from './routes.ts';
 import { asksForWebSocket, declineOffer } from './upgrade-offers.ts';
 
 /**
@@ -94,4 +96,22 @@ function mountedHandler(
 
 function acceptsHtml({ headers }: IncomingMessage): boolean {
   return (headers.accept ?? '').includes('text/html');
+}
+
+/** Sends an error response in the format of the protocol that the request's path belongs to. Never rejects. */
+async function refuseInProtocol(
+  table: RouteTable,
+  request: IncomingMessage,
+  response: ServerResponse,
+  error: MendlogError,
+): Promise<void> {
+  // If the protocol's encoder cannot be loaded, the error is sent as problem details.
+  const send = await senderFor(table, request).catch(() => undefined);
+  if (!response.headersSent) refuse(request, response, error, send);
+}
+
+async function senderFor(table: RouteTable, request: IncomingMessage): Promise<SendError | undefined> {
+  const [path = ''] = (request.url ?? '').split('?');
+  const format = table.routes.find((route) => route.path === path)?.format;
+  return table.subtreeOf(path)?.sendError ?? (await format?.sendError?.(mediaTypeOf(request)));
 }

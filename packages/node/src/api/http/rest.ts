@@ -1,14 +1,18 @@
 /** Serves REST from the route table. */
 
-import { MendlogError } from '@mendlog/core';
+import { isUtf8 } from 'node:buffer';
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+import { linesOf } from '../../common/split-input.ts';
 import { admitRequest, handleAdmitted } from '../calls/call-pipeline.ts';
 import type { Preconditions } from '../calls/condition-headers.ts';
+import { RECORD_OVERHEAD_BYTES } from '../calls/value-sizes.ts';
+import type { BodyAccount } from '../overload/body-budget.ts';
 import { withIdempotencyHeader } from './call-context.ts';
 import { isTagged, serveTagged } from './entity-tags.ts';
 import { decodeSegment, methodNotAllowed, type RouteTable } from './find-route.ts';
 import { hasBody, readJsonBody } from './json-body.ts';
-import { readLines } from './lines-body.ts';
-import { type Exchange, withBodyAccount } from './log-body.ts';
+import { asText, type Exchange, readLogBody, withBodyAccount } from './log-body.ts';
 import { openApiDocument } from './openapi.ts';
 import { refuse, sendJson, sendText } from './rest-responses.ts';
 import type { Route } from './routes.ts';
@@ -133,4 +137,24 @@ export function withoutRepeats(query: URLSearchParams): Record<string, string> {
 /** Returns the raw path. URL would remove the segments `.` and `..`, which are valid keys. */
 function pathIn(target: string): string {
   return target.replace(/^https?:\/\/[^/?#]*/i, '').replace(/[?#].*$/s, '') || '/';
+}
+
+type Line = string | { readonly messageBase64: string };
+
+/**
+ * Reads the body and splits it into lines, with those that are not UTF-8 in base64. Stops one line past the record
+ * limit of a write, so that validation rejects the request. Throws the errors of readLogBody().
+ */
+async function readLines(exchange: Exchange, account: BodyAccount): Promise<Line[]> {
+  const body = asText(await readLogBody(exchange, { bytesMax: LIMITS.jsonBodyBytesMax, account }));
+  const splitter = linesOf(body);
+  const lines: Buffer[] = [];
+  for (let line = splitter.next(); line && lines.length <= LIMITS.batchRecordsMax; line = splitter.next())
+    lines.push(asBuffer(line));
+  // Reserve the memory before creating the strings, because the request may have to wait for it.
+  await account.take(2 * body.length + lines.length * RECORD_OVERHEAD_BYTES);
+  const isText = isUtf8(body);
+  return lines.map((line) =>
+    isText || isUtf8(line) ? line.toString() : { messageBase64: line.toString('base64') },
+  );
 }

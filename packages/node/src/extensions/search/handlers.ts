@@ -1,7 +1,16 @@
 /** Handlers for search calls on a node, which coordinates them. */
 
 import { LIMITS, MendlogError, type TimeWindow } from '@mendlog/core';
-import { ALL_TIME, type Matcher } from '@mendlog/query';
+import {
+  ALL_TIME,
+  formatSearchCursor,
+  type Matcher,
+  parseFilter,
+  parseSearchCursor,
+  planOnCoordinator,
+  TopHits,
+} from '@mendlog/query';
+import { recordJson } from '../../api/calls/records/message.ts';
 import { QuerySlots } from '../../api/overload/query-slots.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
@@ -11,11 +20,11 @@ import { PartitionReadings } from './coordination/partition-readings.ts';
 import type { SearchCoordinator } from './coordination/search-coordinator.ts';
 import type { SearchRequest } from './coordination/search-request.ts';
 import { positionOf, SearchSnapshots } from './coordination/search-snapshots.ts';
+import { diagnoseFilter } from './diagnosis/diagnose.ts';
 import { Findings } from './diagnosis/findings.ts';
 import { explainLoss, type LossSources } from './explain-loss.ts';
-import { findRecords } from './find-records.ts';
 import { partitionsMatching } from './partition-names.ts';
-import { patternsIn, type Searched, type search } from './procedures.ts';
+import { patternsIn, type Searched, type SearchPage, type search } from './procedures.ts';
 import type { QueryScope } from './query-scope.ts';
 import { runQuery } from './run-query.ts';
 
@@ -108,4 +117,35 @@ function scopeOf(
 
 function windowOf({ fromTime, toTime }: Searched): TimeWindow {
   return { fromMs: fromTime ?? ALL_TIME.fromMs, toMs: toTime ?? ALL_TIME.toMs };
+}
+
+/** Answers one call of `search`: a page of the newest records that match a filter, as they were stored. */
+async function findRecords(
+  scope: QueryScope,
+  { q, cursor, limit }: { readonly q: string; readonly cursor?: string | undefined; readonly limit: number },
+): Promise<SearchPage> {
+  parseFilter(q);
+  const { prefix, shownName } = scope;
+  const { window, nowMs } = planOnCoordinator(q, { window: scope.window, nowMs: scope.nowMs });
+  const last = cursor === undefined ? undefined : parseSearchCursor(cursor);
+  const after = last && { ...last, partition: prefix + last.partition };
+  const page = new TopHits({ kind: 'hits', window, limit, after });
+  const partitions = await scope.search(q, page, { nowMs });
+  const { hits } = page;
+  const next = page.last && formatSearchCursor({ ...page.last, partition: shownName(page.last.partition) });
+  const warnings =
+    after !== undefined || partitions.length === 0
+      ? []
+      : await diagnoseFilter({ ...scope, window }, q, { partitions, next, hits });
+  return {
+    partitions: partitions.map(shownName),
+    records: hits.map(({ partition, frame, eventTimeMs, nanos }) => ({
+      partitionId: shownName(partition),
+      ...recordJson(frame),
+      eventTimeMs,
+      ...(nanos ? { eventTimeNanos: nanos } : {}),
+    })),
+    next,
+    ...(warnings.length > 0 && { warnings }),
+  };
 }

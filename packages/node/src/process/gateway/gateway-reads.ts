@@ -16,7 +16,7 @@ import type { ReplicaCalls } from '../../api/calls/replica-calls.ts';
 import { unpackKeyOutcomes } from '../../protocol/packed-writes.ts';
 import type { RecordService, RequestedLevel } from '../../protocol/record-service.ts';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
-import { splitByNode } from '../../quorum/split-by-node.ts';
+import { splitByNode } from '../../quorum/route-writes.ts';
 import { type ReadCalls, SharedReads } from './shared-reads.ts';
 
 type IdsOutcome = ReadRecords | { readonly error: ErrorShape };

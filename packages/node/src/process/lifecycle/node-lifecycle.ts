@@ -10,7 +10,6 @@ import { ClusterAccess, ownAccessMode } from '../../api/access/access-mode.ts';
 import { Authenticator } from '../../api/access/authentication.ts';
 import { TokenRefusals } from '../../api/access/token-refusals.ts';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.ts';
-import { expectServed } from '../../api/calls/member-calls.ts';
 import { RelayedTails } from '../../api/calls/relay/relayed-tails.ts';
 import { drainServer } from '../../api/http/graceful-shutdown.ts';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.ts';
@@ -26,7 +25,9 @@ import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tok
 import { parseListen } from '../../common/parse-listen.ts';
 import type { ScanHelper } from '../../extensions/search/scan-helper.ts';
 import { AwaitedPeers } from '../../peers/awaited-peers.ts';
+import type { MembershipView } from '../../peers/membership-view.ts';
 import { unappliedZone } from '../../peers/unapplied-zone.ts';
+import type { CallPolicy } from '../../protocol/call-policy.ts';
 import { lossTotals } from '../../repair/loss/loss-totals.ts';
 import {
   drainWrites,
@@ -37,15 +38,13 @@ import {
   syncMetadata,
 } from '../../replica/replica-lifecycle.ts';
 import type { NodeCalls } from '../all-calls.ts';
-import type { NodeHandlers } from '../all-handlers.ts';
-import { authorizedHandlers, nodeHandlers } from '../all-handlers.ts';
+import { authorizedHandlers, type NodeHandlers, nodeHandlers } from '../all-handlers.ts';
 import type { NodeOptions } from '../config/node-options.ts';
 import * as extensions from '../extensions.ts';
 import { type Service, serviceOf } from '../in-process-api.ts';
 import type { NodeHealingHistory } from './node-history.ts';
 import type { NodeStore } from './node-store.ts';
-import type { ReplicaPorts } from './open-replica.ts';
-import { openReplica } from './open-replica.ts';
+import { openReplica, type ReplicaPorts } from './open-replica.ts';
 
 export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
 
@@ -279,4 +278,13 @@ async function shutDown(
   if (healing !== undefined) await healing.close();
   await storage.close();
   tasksOf(replica.runtime).close();
+}
+
+/**
+ * Throws UNAVAILABLE if this node's membership state does not allow a call with this `servedBy` policy. A removed node
+ * still serves the calls that tell clients where the cluster is, and peers that it has left.
+ */
+function expectServed(view: MembershipView, servedBy: CallPolicy['servedBy']): void {
+  if (view.isServing || servedBy === 'all nodes') return;
+  if (servedBy === 'members' || view.standing !== 'removed') view.expectMember();
 }

@@ -1,23 +1,26 @@
 /** Opens a node's storage, and starts its replica on it. */
 
 import type { DigestKernel } from '@mendlog/core';
+import type { PartitionHold } from '@mendlog/core/repair';
 import { secretCheckText } from '@mendlog/storage/formats';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { supervise, tasksOf } from '@mendlog/transport/tasks';
+import { z } from 'zod';
 import { credentialsOf } from '../../api/access/peer-credentials.ts';
 import { Metrics } from '../../api/metrics/metrics.ts';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.ts';
-import { type CountingLog, neverThrowing } from '../../common/log.ts';
+import { type CountingLog, type Log, neverThrowing } from '../../common/log.ts';
 import { parseListen } from '../../common/parse-listen.ts';
 import { DiskMonitor } from '../../peers/disk-monitor.ts';
 import type { PeerCalls } from '../../peers/peers.ts';
 import type { ReplicationObserver } from '../../ports/observer.ts';
 import type { ThreadPool } from '../../ports/thread-pool.ts';
+import { HoldShape } from '../../protocol/hold-messages.ts';
 import type { PeerCallTable } from '../../protocol/peer-procedures.ts';
+import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.ts';
 import { type Replica, startReplica } from '../../replica/replica-lifecycle.ts';
 import type { NodeOptions } from '../config/node-options.ts';
 import { replicationConfigOf } from '../config/replication-config.ts';
-import { openHoldsFile } from './holds-file.ts';
 import type { HistoryContext, NodeHealingHistory } from './node-history.ts';
 import type { NodeStore, StorageContext } from './node-store.ts';
 import type { OpenSideFile } from './side-files.ts';
@@ -107,4 +110,39 @@ export async function openReplica<Calls extends PeerCalls>(
   });
 
   return { replica, log, storage, nodes, credentials, metrics, healing };
+}
+
+const shape = z.object({ format: z.literal(1), holds: z.array(HoldShape).readonly() });
+
+/**
+ * Saves the holds that pause the repair of partitions, so that they last even if all nodes restart and the node of a
+ * paused repair job stays down.
+ */
+function openHoldsFile(openFile: OpenSideFile | undefined, log: Log): HoldsFile | undefined {
+  const onProblem = (problem: string): void => log.warn('the pauses of partitions are not kept', { problem });
+  const file = openFile?.({ name: 'holds.json', shape, onProblem });
+  if (file === undefined) return undefined;
+  let unsaved: readonly PartitionHold[] | undefined;
+  let isClosed = false;
+  let isSaving = false;
+  const saveLatest = async (): Promise<void> => {
+    isSaving = true;
+    while (unsaved !== undefined && !isClosed) {
+      const holds = unsaved;
+      if (!(await file.save({ format: 1, holds }))) break;
+      if (unsaved === holds) unsaved = undefined;
+    }
+    isSaving = false;
+  };
+  return {
+    load: () => file.load()?.holds ?? [],
+    save(holds) {
+      unsaved = holds;
+      if (!isSaving) void saveLatest();
+    },
+    close() {
+      isClosed = true;
+      return file.close(unsaved && { format: 1, holds: unsaved });
+    },
+  };
 }

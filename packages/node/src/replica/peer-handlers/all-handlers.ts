@@ -4,14 +4,11 @@ import { handlersInEpoch } from '../../peers/epoch-calls.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { peer } from '../../protocol/peer-procedures.ts';
 import type { Replica } from '../replica-lifecycle.ts';
-import { catalogHandlers } from './catalog-handlers.ts';
+import { catalogHandlers, membershipHandlers, tokenHandlers } from './cluster-handlers.ts';
 import { historyHandlers } from './history-handlers.ts';
-import { jobHandlers } from './job-handlers.ts';
-import { membershipHandlers } from './membership-handlers.ts';
 import { readHandlers } from './read-handlers.ts';
-import { repairHandlers } from './repair-handlers.ts';
+import { jobHandlers, repairHandlers } from './repair-handlers.ts';
 import { type NodeReports, statusHandlers } from './status-handlers.ts';
-import { tokenHandlers } from './token-handlers.ts';
 import { writeHandlers } from './write-handlers.ts';
 
 /** Returns the replica's peer handlers, together with those of the extensions. */

@@ -6,6 +6,7 @@ import { runCooperatively } from '../../common/run-cooperatively.ts';
 import { fingerprintResponse } from '../../protocol/fingerprint-check.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.ts';
+import type { jobCalls } from '../../protocol/peer-calls/job-calls.ts';
 import type { repairCalls } from '../../protocol/peer-calls/repair-calls.ts';
 import { purgeDigest } from '../../repair/anti-entropy/purge-digest.ts';
 import { serveRange } from '../../repair/anti-entropy/range-streaming.ts';
@@ -94,5 +95,17 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
       const { records: _, ...comparison } = await merkle.compare(partition, other, caller);
       return comparison;
     },
+  };
+}
+
+/** Serves the peer calls that pause and resume repair. */
+export function jobHandlers({
+  antiEntropy: { control, holds },
+  repairPause,
+}: Replica): Handlers<typeof jobCalls> {
+  return {
+    pauseRepair: (pause) => repairPause.adopt(pause),
+    pauseJob: ({ jobId, isPaused }) => (isPaused ? control.pause(jobId) : control.resume(jobId)),
+    holdPartition: (hold) => holds.adopt(hold),
   };
 }

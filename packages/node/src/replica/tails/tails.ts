@@ -1,15 +1,25 @@
 /** Serves tails at a replica, and reports the state by which clients compare replicas. */
 
-import { type ArrivalCursor, LIMITS, MendlogError, ROW_BYTES, type Store } from '@mendlog/core';
+import {
+  type ArrivalCursor,
+  frameVersion,
+  LIMITS,
+  MendlogError,
+  ROW_BYTES,
+  readVersion,
+  type Store,
+  VERSION_BYTES,
+  writeVersion,
+} from '@mendlog/core';
 import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { hasReached, type TailEnd, type TailEndQuery } from '@mendlog/transport/tail';
 import type { Clocks } from '../../peers/clocks.ts';
 import { isMajorityAlive } from '../../peers/live-majority.ts';
 import type { Peers } from '../../peers/peers.ts';
 import type { Placement } from '../../peers/placement.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
 import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.ts';
-import { countArrived, nextArrivals } from './arrival-lookups.ts';
 import { tailNodesOf } from './tail-nodes.ts';
 import { type TailSource, tailPages } from './tail-pages.ts';
 
@@ -124,4 +134,37 @@ export function notReplica(who: string, partition: string, primaries: readonly s
       details: { primaries },
     },
   );
+}
+
+const PAGE = { recordsMax: LIMITS.rangesMax, bytesMax: 1024 * 1024 };
+
+/**
+ * Returns the versions and arrival positions of the next records after the query's cursor, or undefined if one of them
+ * is corrupt.
+ */
+function nextArrivals(store: Store, { partition, after }: TailEndQuery): TailEnd['next'] {
+  const { records, unreadable } = store.tail({
+    ...PAGE,
+    partitions: new Set([partition]),
+    ...(after && { after }),
+  });
+  if (unreadable !== undefined) return undefined;
+  const view = new DataView(new ArrayBuffer(records.length * VERSION_BYTES));
+  for (const [i, { frame }] of records.entries()) writeVersion(view, i * VERSION_BYTES, frameVersion(frame));
+  return {
+    versions: new Uint8Array(view.buffer),
+    arrivals: records.map(({ arrival }) => arrival),
+    ordinals: records.map(({ ordinal }) => ordinal),
+  };
+}
+
+/** Counts how many of `versions`, from the first on, arrived at this replica at or before the query's cursor. */
+function countArrived(store: Store, { partition, after }: TailEndQuery, versions: Uint8Array): number {
+  const view = new DataView(versions.buffer, versions.byteOffset, versions.byteLength);
+  const total = Math.min(PAGE.recordsMax, Math.floor(versions.length / VERSION_BYTES));
+  for (let i = 0; i < total; i++) {
+    const place = store.placeOf(partition, readVersion(view, i * VERSION_BYTES));
+    if (place === undefined || !hasReached(after, place)) return i;
+  }
+  return total;
 }

@@ -1,7 +1,6 @@
 /** Calls that list and administer partitions. */
 
-import type { ErrorCode } from '@mendlog/core';
-import { MendlogError } from '@mendlog/core';
+import { type ErrorCode, MendlogError } from '@mendlog/core';
 import { BALLOTS_NAMES, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { PartitionTotals } from '../../../protocol/partition-details.ts';

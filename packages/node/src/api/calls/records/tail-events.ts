@@ -12,8 +12,8 @@ import {
 } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { uidOf } from '@mendlog/transport/record-uid';
-import type { LostRecord } from '@mendlog/transport/tail';
 import {
+  type LostRecord,
   type Scan,
   startAtTime,
   Tail,

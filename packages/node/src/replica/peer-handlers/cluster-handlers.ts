@@ -1,9 +1,11 @@
-/** Serves the peer calls for membership changes, and the moves that follow them. */
+/** Serves the peer calls for what the whole cluster shares: its members, the catalog of partitions, and tokens. */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { arrivalsOf, plannedCopiesFrom, trimmedKeysOf } from '../../cluster/moves/move-sources.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
+import type { catalogCalls } from '../../protocol/peer-calls/catalog-calls.ts';
 import type { membershipCalls } from '../../protocol/peer-calls/membership-calls.ts';
+import type { tokenCalls } from '../../protocol/peer-calls/token-calls.ts';
 import type { Replica } from '../replica-lifecycle.ts';
 
 export function membershipHandlers(replica: Replica): Handlers<typeof membershipCalls> {
@@ -31,5 +33,39 @@ export function membershipHandlers(replica: Replica): Handlers<typeof membership
     },
     arrivals: ({ partition, after }) => arrivalsOf(store, partition, after),
     trimmedKeys: async ({ trims }) => ({ keys: await trimmedKeysOf(store, trims).catch(withNodeId) }),
+  };
+}
+
+/** Serves the peer calls for the catalog of partitions. */
+export function catalogHandlers({
+  catalog,
+  changes,
+  storedMembership,
+}: Replica): Handlers<typeof catalogCalls> {
+  return {
+    catalog: ({ after, limit }) => ({
+      entries: catalog.page(after, limit),
+      forgottenTo: catalog.forgottenTo,
+    }),
+    async ballots({ after, limit }) {
+      const [ballots, epochs] = await Promise.all([catalog.ballots(after, limit), storedMembership.shared()]);
+      return epochs === undefined ? ballots : { ...ballots, epochs };
+    },
+    mergeCatalog: (request) => catalog.answer(request),
+    partition: ({ partition }) => changes.details(partition),
+    changePartition: (change) => changes.execute(change),
+  };
+}
+
+/** Serves the peer calls for access tokens. */
+export function tokenHandlers({ tokens, tokenSync }: Replica): Handlers<typeof tokenCalls> {
+  return {
+    tokenSummary: ({ unless }) => ({
+      digest: tokens.digest,
+      summary: unless === tokens.digest ? undefined : tokens.summary,
+      isComplete: tokenSync.isComplete,
+    }),
+    tokenPage: ({ ids }) => tokens.page(ids),
+    learnTokens: ({ tokens: received }) => tokens.learn(received),
   };
 }

@@ -8,7 +8,9 @@ export function groupValues<Item, Key, Value>(
   const groups = new Map<Key, [Value, ...Value[]]>();
   for (const item of items) {
     const [key, value] = entryOf(item);
-    groups.getOrInsert(key, []).push(value);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [value]);
+    else group.push(value);
   }
   return groups;
 }

@@ -29,7 +29,9 @@ const zones = /* @__PURE__ */ lruCache<string, TimeZone>(1024);
 export function timeZoneNamed(name?: string): TimeZone {
   if (name === undefined) return { name: 'UTC', changes: [] };
   if (name === 'UTC' || FIXED.test(name)) return { name, changes: [0, offsetIn(name)] };
-  return zones.getOrInsertComputed(name, () => ({ name, changes: changesOf(name) }));
+  const zone = zones.get(name) ?? { name, changes: changesOf(name) };
+  zones.set(name, zone);
+  return zone;
 }
 
 /** Bounds on the instants at which the zone's clocks show these times. */

@@ -58,7 +58,8 @@ export class RateLimiter {
   }
 
   #usageOf(key: string, nowMs: number): Usage {
-    const usage = this.#usageByKey.getOrInsertComputed(key, () => ({ requests: 0, bytes: 0, atMs: nowMs }));
+    const usage = this.#usageByKey.get(key) ?? { requests: 0, bytes: 0, atMs: nowMs };
+    this.#usageByKey.set(key, usage);
     const refilled = (nowMs - usage.atMs) / 1000;
     usage.requests = Math.max(0, usage.requests - refilled);
     usage.bytes = Math.max(0, usage.bytes - refilled);

@@ -97,6 +97,11 @@ export class LeasePolls {
   }
 
   #entry(id: string): Cached {
-    return this.#cache.getOrInsertComputed(id, () => ({ id, readMs: Number.NEGATIVE_INFINITY }));
+    let entry = this.#cache.get(id);
+    if (entry === undefined) {
+      entry = { id, readMs: Number.NEGATIVE_INFINITY };
+      this.#cache.set(id, entry);
+    }
+    return entry;
   }
 }

@@ -176,7 +176,9 @@ export class FirstUses {
   }
 
   #ballotOf(partition: string): HeldBallot {
-    return this.#ballots.getOrInsertComputed(partition, () => ({ starting: this.#takeOver(partition) }));
+    const held = this.#ballots.get(partition) ?? { starting: this.#takeOver(partition) };
+    this.#ballots.set(partition, held);
+    return held;
   }
 
   /** Any failure ends the ballot, so that the next takeover completes its batch. */

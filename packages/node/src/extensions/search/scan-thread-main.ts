@@ -16,7 +16,8 @@ function start(): void {
 function scan({ definition, blocks }: ScanJob): ScanResult {
   const { partition, query, detection, goal } = definition;
   const key = JSON.stringify([partition, query, detection]);
-  const searchFor = prepared.getOrInsertComputed(key, () => prepareSearch(matcher, definition));
+  const searchFor = prepared.get(key) ?? prepareSearch(matcher, definition);
+  prepared.set(key, searchFor);
   const search = searchFor(goal);
   for (const steps = scanColumns(search, blocks); ;) {
     const step = steps.next();

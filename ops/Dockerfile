@@ -9,7 +9,7 @@ WORKDIR /mendlog
 COPY package.json package-lock.json ./
 # The S3 and Kafka clients become ordinary dependencies. The peers that are omitted provide only types.
 RUN npm pkg delete scripts devDependencies peerDependencies peerDependenciesMeta && \
-  npm install --ignore-scripts --omit=peer @aws-sdk/client-s3@3.1203.0 @platformatic/kafka@2.20.0
+  npm install --ignore-scripts --omit=peer @aws-sdk/client-s3@3.1204.0 @platformatic/kafka@2.20.0
 
 FROM node:26-bookworm-slim AS tools
 WORKDIR /checkout

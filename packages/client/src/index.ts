@@ -39,9 +39,9 @@ export type {
   PartitionTotals,
   UpdateOptions,
 } from './admin/partition-options.ts';
-export type { ProofOptions, VerifyOptions } from './admin/proof-calls.ts';
 export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.ts';
 export type { CreatedToken, CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.ts';
+export type { ProofOptions, VerifyOptions } from './admin/verification-calls.ts';
 export type { WipeOptions } from './admin/wipe.ts';
 export type {
   AppendOptions,

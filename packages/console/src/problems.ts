@@ -2,7 +2,7 @@
 import type { Responses } from './api.ts';
 import { counted, few, listed, time } from './format-numbers-and-times.ts';
 import type { Incident } from './healing/history/incidents.ts';
-import { lacksOf, type Verification } from './healing/proof/verdict.ts';
+import { lacksOf, type Verification } from './healing/verification/verdict.ts';
 import { withLocalTimes } from './losses.ts';
 
 type Health = Responses['cluster']['health'];

@@ -5,14 +5,14 @@ import { time } from '../src/format-numbers-and-times.ts';
 import { type Incident, minorOf, outcomeOf, placed } from '../src/healing/history/incidents.ts';
 import { conditionOf, linksOf, type NodeHealth, type Sample } from '../src/healing/network/links.ts';
 import { ringOf } from '../src/healing/network/ring.ts';
+import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
 import {
   type Evidence,
   isSuperseded,
   type ProofStatus,
   type Verification,
   verdictOf,
-} from '../src/healing/proof/verdict.ts';
-import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
+} from '../src/healing/verification/verdict.ts';
 import { type Loss, lossIn, withLocalTimes } from '../src/losses.ts';
 import { badgeOf, type Observation, problemsOf } from '../src/problems.ts';
 

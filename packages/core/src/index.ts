@@ -3,7 +3,7 @@
  * own.
  */
 
-export { preferenceList, rankedMembers } from './cluster/placement.ts';
+export { preferenceList, rankedMembers } from './cluster/replica-placement.ts';
 export { type Backoff, backoffMs } from './common/backoff.ts';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.ts';
 export { BufferViews, compareBytes, concat, equalBytes, mayKeep, noteReceived } from './common/bytes.ts';
@@ -57,7 +57,7 @@ export {
   type MerkleOptions,
 } from './digest/merkle-layout.ts';
 export { rowCount } from './digest/row-count.ts';
-export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-and-http-statuses.ts';
+export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-statuses-and-retryability.ts';
 export {
   drainingError,
   type ErrorDetails,
@@ -275,5 +275,5 @@ export {
   versionAfter,
   versionBefore,
   writeVersion,
-} from './record/version.ts';
+} from './record/versions-and-ids.ts';
 export { prefixDigest } from './repair/anti-entropy/prefix-digest.ts';

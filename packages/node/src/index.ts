@@ -48,7 +48,12 @@ export type { PeerService, Service } from './process/in-process-api.ts';
 export { letHeapGrow } from './process/lifecycle/heap-growth.ts';
 export type { MendlogNode, ReadinessOptions } from './process/lifecycle/mendlog-node.ts';
 export type { Loss } from './protocol/loss-messages.ts';
-export type { DeepProgress, MerkleTreePair, ProofStatus, Verification } from './protocol/proof-messages.ts';
 export type { ReadOutcome } from './protocol/record-service.ts';
+export type {
+  DeepProgress,
+  MerkleTreePair,
+  ProofStatus,
+  Verification,
+} from './protocol/verification-messages.ts';
 export type { LastRecords, LastRecordsRequest } from './replica/extension-host.ts';
 export type { LimitOptions } from './settings/server-settings.ts';

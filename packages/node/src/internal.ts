@@ -12,7 +12,7 @@ export type { NodeHandlers } from './process/all-handlers.ts';
 export { NodeHealingHistory } from './process/lifecycle/node-history.ts';
 export { type NodeServer, type RunningNode, startNode } from './process/lifecycle/node-lifecycle.ts';
 export type { OpenSideFile } from './process/lifecycle/side-files.ts';
-export { startProofTask } from './process/lifecycle/verified-times-task.ts';
+export { startVerifiedTimesTask } from './process/lifecycle/verified-times-task.ts';
 export { unpackOutcomes } from './protocol/packed-writes.ts';
 export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.ts';
 export type { SnapshotPage } from './protocol/snapshot-pages.ts';

@@ -33,7 +33,6 @@ import { HealingHistoryWorkload } from './workloads/healing-history.ts';
 import { idempotencyWorkloads } from './workloads/idempotency.ts';
 import { MembersWorkload } from './workloads/members.ts';
 import { PartitionsWorkload } from './workloads/partitions.ts';
-import { ProofWorkload } from './workloads/proof.ts';
 import { Recorder } from './workloads/recorder.ts';
 import { RecordsWorkload } from './workloads/records.ts';
 import { expiryWorkload, retentionWorkload } from './workloads/retention.ts';
@@ -42,6 +41,7 @@ import { SearchWorkload } from './workloads/search.ts';
 import { serialWorkloads } from './workloads/serial.ts';
 import { TailWorkload } from './workloads/tails.ts';
 import { TokensWorkload } from './workloads/tokens.ts';
+import { VerificationWorkload } from './workloads/verification.ts';
 import { wholeWritesWorkload } from './workloads/whole-writes.ts';
 import type { Workload, WorkloadContext } from './workloads/workload.ts';
 import type { TraceLine } from './world/trace.ts';
@@ -226,7 +226,9 @@ function workloadsOf(context: WorkloadContext): Workload[] {
       Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
     ...(simulation === 'retention' ? [retentionWorkload(context), expiryWorkload(context)] : []),
     ...(simulation === 'controls' ? [new ControlsWorkload(context)] : []),
-    ...(simulation === 'proof' ? [new ProofWorkload(context), new HealingHistoryWorkload(context)] : []),
+    ...(simulation === 'proof'
+      ? [new VerificationWorkload(context), new HealingHistoryWorkload(context)]
+      : []),
     ...(simulation === 'rules' ? [rulesWorkload(context)] : []),
     ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),
     ...(simulation === 'groups' ? [new GroupsWorkload(context)] : []),

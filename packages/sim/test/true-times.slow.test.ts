@@ -75,7 +75,9 @@ test.each([0, 50, 300, 1500])(
       for (; sim.recordsOn('c') < 20; await sim.sleep(1)) differedMs = sim.world.trueMs;
       expect(await verifying).toMatchObject({ isEqual: true });
       for (const id of 'abc')
-        expect(sim.node(id).replica.proofs.verifiedAtMs(PARTITION)).toBeGreaterThanOrEqual(differedMs - 2);
+        expect(sim.node(id).replica.verifiedTimes.verifiedAtMs(PARTITION)).toBeGreaterThanOrEqual(
+          differedMs - 2,
+        );
       await sim.sleep(15_000);
       expect(await outagesOf(sim)).toMatchObject([{ status: 'equal', records: 20 }]);
     });

@@ -57,9 +57,9 @@ test.each(runs)('verify: replicas are proven equal until one %s (seed=%i)', asyn
     const verifiedAfterPolls = async (): Promise<number> => {
       for (let i = 0; i < 7; i++) {
         await scheduler.sleep(2000);
-        await replica.proofExchange.poll();
+        await replica.reportExchange.poll();
       }
-      return replica.proofs.verifiedAtMs(PARTITION) ?? 0;
+      return replica.verifiedTimes.verifiedAtMs(PARTITION) ?? 0;
     };
     expect(await verifiedAfterPolls()).toBeGreaterThan(replica.runtime.wallMs() - 10_000);
     for (let i = 0; i < 12; i++)

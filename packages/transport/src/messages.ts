@@ -20,7 +20,6 @@
 
 import { type ErrorShape, isErrorCode, MendlogError, noteReceived } from '@mendlog/core';
 import { Packr, Unpackr } from 'msgpackr';
-import { asBuffer } from './as-buffer.ts';
 import { isTraceparent } from './tracing.ts';
 
 export interface CallMessage {
@@ -228,4 +227,9 @@ function encodedBytes(message: Uint8Array, at: number): number {
   for (let i = 1; i <= -following; i++) length = length * 256 + (message[at + i] ?? 0);
   const isExtension = marker >= 0xc7 && marker <= 0xc9;
   return 1 - following + Number(isExtension) + length;
+}
+
+/** Returns a Buffer view of the same bytes, without copying. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

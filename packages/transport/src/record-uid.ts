@@ -1,8 +1,7 @@
 import { APPEND_KEY_BYTES, frameAppendKeyAt } from '@mendlog/core';
-import { asBuffer } from './as-buffer.ts';
 
 /** What all versions of one append have in common: its append key in hex. Any other record has only its version. */
 export function uidOf(frame: Uint8Array, version: string): string {
   const at = frameAppendKeyAt(frame, 0);
-  return at === 0 ? version : asBuffer(frame).toString('hex', at, at + APPEND_KEY_BYTES);
+  return at === 0 ? version : frame.subarray(at, at + APPEND_KEY_BYTES).toHex();
 }

@@ -20,8 +20,13 @@ import type {
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
-import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.ts';
 import { readAny } from './read-any.ts';
+import {
+  callVerification,
+  type ProofOptions,
+  type VerifyOptions,
+  verifyReplicas,
+} from './verification-calls.ts';
 import { type WipeOptions, wipeCluster } from './wipe.ts';
 
 export interface WaitOptions extends ChangeOptions {
@@ -162,7 +167,7 @@ export class ClusterAdmin {
   async proof(options: ProofOptions = {}): Promise<ProofStatus> {
     checkNames('proof', options, PROOF_NAMES);
     const { partition: partitionId, signal, ...page } = options;
-    return await callProof(
+    return await callVerification(
       this.#pool,
       ({ status }, how) => status.query({ partitionId, ...page }, how),
       signal,

@@ -1,6 +1,6 @@
 /**
  * Decides what becomes of a run of appends that has failed, by the retry rule
- * (core/src/quorum/writes/append-retry-rule.ts). After an unknown outcome, it first asks a node to settle the run, and
+ * (core/src/quorum/retries/write-retry-rule.ts). After an unknown outcome, it first asks a node to settle the run, and
  * has it written again only if it is missing. A lost reply therefore gives no append a second version.
  */
 import { LIMITS, MendlogError, packedRunsBytes, packRuns, toMendlogError } from '@mendlog/core';

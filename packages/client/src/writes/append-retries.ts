@@ -1,4 +1,4 @@
-/** How long and how often a client repeats a write that the cluster can recognize (core/src/quorum/writes/append-retry-rule.ts). */
+/** How long and how often a client repeats a write that the cluster can recognize (core/src/quorum/retries/write-retry-rule.ts). */
 import { type Backoff, backoffMs, type MendlogError } from '@mendlog/core';
 import { type AppendBudget, type RetryPolicy, requestedDelayMs } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';

@@ -1,7 +1,7 @@
 /** The Cluster page: current problems, node status and recent metrics. */
 import { api, type Responses } from '../api.ts';
 import { bytes, duration, number } from '../format-numbers-and-times.ts';
-import { useProof } from '../healing/proof/use-proof.ts';
+import { useVerification } from '../healing/verification/use-verification.ts';
 import { useLive } from '../live.ts';
 import { useObservations } from '../observations.ts';
 import { Card, FailureNote, Time } from '../parts/basics.tsx';
@@ -31,7 +31,7 @@ const PLOTS: readonly { title: string; unit: string; measure: (point: Point, sec
 export function ClusterPage({ health, isStale }: { health: Health; isStale: boolean }) {
   const history = useLive(() => api().cluster.history.query(), 5000);
   const supervised = useLive(() => api().processes.list.query(), 1000);
-  const { found, verdict } = useProof(health);
+  const { found, verdict } = useVerification(health);
   const observations = useObservations();
   const processes = new Map((supervised.value?.processes ?? []).map((process) => [process.node, process]));
   return (

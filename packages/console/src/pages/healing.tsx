@@ -6,12 +6,12 @@ import { Timeline } from '../healing/history/timeline.tsx';
 import { Jobs } from '../healing/jobs/jobs.tsx';
 import { PauseRepair } from '../healing/jobs/pause-repair.tsx';
 import { Network } from '../healing/network/network.tsx';
-import { Banner } from '../healing/proof/banner.tsx';
-import { ProofTable } from '../healing/proof/proof-table.tsx';
-import { useProof } from '../healing/proof/use-proof.ts';
-import { lossVerdictOf } from '../healing/proof/verdict.ts';
 import type { Subject } from '../healing/trees/comparison.ts';
 import { Trees } from '../healing/trees/trees.tsx';
+import { Banner } from '../healing/verification/banner.tsx';
+import { useVerification } from '../healing/verification/use-verification.ts';
+import { lossVerdictOf } from '../healing/verification/verdict.ts';
+import { VerificationTable } from '../healing/verification/verification-table.tsx';
 import { useObservations } from '../observations.ts';
 import { ProblemNotes } from '../parts/problem-notes.tsx';
 import { usePermissions } from '../permissions.ts';
@@ -25,7 +25,7 @@ interface HealingProps {
 
 export function HealingPage({ health, refreshHealth, parameters }: HealingProps) {
   const may = usePermissions();
-  const { status, found, verdict, down, isPaused, verify, failure } = useProof(health);
+  const { status, found, verdict, down, isPaused, verify, failure } = useVerification(health);
   const { partitions: findings = [], losses: foundLosses = [] } = found ?? {};
   const reported = health.losses ?? [];
   const losses = reported.length > 0 ? reported : foundLosses;
@@ -63,7 +63,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
       )}
       {may.cluster('observe') && <Jobs losses={allLosses} pause={pause} />}
       {status && status.total > 0 && !failure && (
-        <ProofTable
+        <VerificationTable
           losses={allLosses}
           status={status}
           findings={findings}

@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
-import { PartitionProof } from '../healing/proof/proof-table.tsx';
+import { PartitionVerification } from '../healing/verification/verification-table.tsx';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote, Input } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
@@ -55,7 +55,7 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
       >
         <FailureNote failure={failure} />
         {value && <Properties details={value} kept={value.kept} />}
-        {value && <PartitionProof partitionId={name} loss={loss} />}
+        {value && <PartitionVerification partitionId={name} loss={loss} />}
       </Card>
       <Consumers partition={name} />
       {may.partition('read', name) ? (

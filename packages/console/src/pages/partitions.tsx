@@ -45,7 +45,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
     may.cluster('observe') ? (page) => api().cluster.disks.query(page) : undefined,
     5000,
   );
-  const { value: proofs } = useByName((page) => api().proof.status.query({ ...page, order: 'name' }), 5000);
+  const { value: times } = useByName((page) => api().proof.status.query({ ...page, order: 'name' }), 5000);
   const found = [...(partitions?.values() ?? [])]
     .map((totals) => ({ ...totals, storedBytes: stored?.get(totals.partitionId)?.storedBytes ?? 0 }))
     .filter(({ partitionId }) => partitionId.toLowerCase().includes(wanted.toLowerCase()));
@@ -55,7 +55,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
   const verified = (name: string) => {
     const loss = lossIn(losses, name);
     if (loss !== undefined) return <span class="badge bad">{loss}</span>;
-    return proofs && <LastTime at={proofs.get(name)?.verifiedAt ?? null} />;
+    return times && <LastTime at={times.get(name)?.verifiedAt ?? null} />;
   };
   const heading = (name: Column, text: string) => (
     <th
@@ -115,7 +115,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
                     {stored && <td class="number">{stored.has(partitionId) && bytes(storedBytes)}</td>}
                     <td class="whole">{primaries.join(', ')}</td>
                     <td>{verified(partitionId)}</td>
-                    <td>{proofs && <LastTime at={proofs.get(partitionId)?.scrubbedAt ?? null} />}</td>
+                    <td>{times && <LastTime at={times.get(partitionId)?.scrubbedAt ?? null} />}</td>
                   </tr>
                 ))}
             </tbody>

@@ -1,5 +1,5 @@
 /** The problems of the cluster, each with its remedy. */
-import { COMPARING, type Verdict } from '../healing/proof/verdict.ts';
+import { COMPARING, type Verdict } from '../healing/verification/verdict.ts';
 import type { Problem } from '../problems.ts';
 
 /** Without problems, it shows the `verdict` on the replicas. */

@@ -1,5 +1,5 @@
 /** The one error class that Mendlog throws, and its wire form. */
-import { ERROR_CODES, type ErrorCode } from './codes-and-http-statuses.ts';
+import { ERROR_CODES, type ErrorCode } from './codes-statuses-and-retryability.ts';
 import { causeOf, messageOf } from './thrown.ts';
 
 /** JSON-safe context for an error, such as the missing replicas or the limit that was exceeded. */

@@ -2,7 +2,7 @@
 import { MendlogError } from '../errors/mendlog-error.ts';
 import type { Retention } from '../ports/stored/catalog.ts';
 import type { WriteOutcome } from '../quorum/writes/write-request.ts';
-import { formatVersion } from '../record/version.ts';
+import { formatVersion } from '../record/versions-and-ids.ts';
 
 export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
 /** The default of the setting `retention.idempotencyKeysMs`. */

@@ -1,4 +1,4 @@
-import { formatVersion } from '../record/version.ts';
+import { formatVersion } from '../record/versions-and-ids.ts';
 import type { DamagedBlock } from './store-extensions.ts';
 
 /**

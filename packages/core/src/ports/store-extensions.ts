@@ -3,7 +3,7 @@
 import type { IndexRange } from '../digest/layout.ts';
 import type { PackedGroup } from '../protocol/packed.ts';
 import type { RecordKey } from '../record/record-key.ts';
-import type { Version } from '../record/version.ts';
+import type { Version } from '../record/versions-and-ids.ts';
 import type { RecordSource } from './record-source.ts';
 
 /**

@@ -12,7 +12,7 @@ import type { PackedGroup } from '../protocol/packed.ts';
 import type { KeyRange } from '../record/key-pages.ts';
 import type { KeyScan, KeyScanPage } from '../record/key-scan.ts';
 import type { RecordKey } from '../record/record-key.ts';
-import type { RecordId, Version } from '../record/version.ts';
+import type { RecordId, Version } from '../record/versions-and-ids.ts';
 import type { RecordSource } from './record-source.ts';
 import type { RequiredTokens } from './required-tokens.ts';
 import type {

@@ -9,7 +9,7 @@ import { compareBytes, equalBytes } from '../common/bytes.ts';
 import { LIMITS } from '../common/limits.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
 import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record/record-key.ts';
-import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.ts';
+import { readVersion, VERSION_BYTES, writeVersion } from '../record/versions-and-ids.ts';
 
 export interface AppendClaim extends KeyClaim {
   /** The append key, without its namespace. */

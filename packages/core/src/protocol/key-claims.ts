@@ -9,7 +9,7 @@
 import { TAG_BYTES } from '../digest/kernel.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
 import { compareClaims, type KeyClaim } from '../record/record-key.ts';
-import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.ts';
+import { readVersion, VERSION_BYTES, writeVersion } from '../record/versions-and-ids.ts';
 import { compareTags } from './listing.ts';
 
 /** Offsets of the version and the record hash in an encoded key state. */

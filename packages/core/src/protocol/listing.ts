@@ -21,7 +21,7 @@ import {
   type Version,
   versionAfter,
   writeVersion,
-} from '../record/version.ts';
+} from '../record/versions-and-ids.ts';
 import { packItems } from './packed.ts';
 
 export const LISTING_ENTRY_BYTES = VERSION_BYTES + TAG_BYTES;

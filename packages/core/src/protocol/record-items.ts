@@ -7,7 +7,7 @@
 
 import { LIMITS } from '../common/limits.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
-import { readCounter } from '../record/version.ts';
+import { readCounter } from '../record/versions-and-ids.ts';
 
 export interface RecordItem {
   readonly counter: number;

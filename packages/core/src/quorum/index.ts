@@ -2,7 +2,6 @@
 
 export { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.ts';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.ts';
-export { canFailOver, isRepeatableWrite } from './can-fail-over.ts';
 export {
   acknowledgementsNeeded,
   jointSet,
@@ -33,8 +32,9 @@ export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.
 export type { RangeReadResult } from './range-reads/range-read-state.ts';
 export { cutPage, type RangeOutcome } from './range-reads/range-task.ts';
 export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.ts';
-export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.ts';
-export { AppendDeduplication } from './writes/append-deduplication.ts';
+export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replicas-to-read.ts';
+export { canFailOver, isRepeatableWrite } from './retries/can-fail-over.ts';
+export { type RetryPolicy, sendWithRetries } from './retries/send-with-retries.ts';
 export {
   type AppendBudget,
   type AppendSend,
@@ -45,11 +45,11 @@ export {
   isOutcomeUnknown,
   mayHaveStored,
   requestedDelayMs,
-} from './writes/append-retry-rule.ts';
+} from './retries/write-retry-rule.ts';
+export { AppendDeduplication } from './writes/append-deduplication.ts';
 export { CounterAdvanceLimit } from './writes/counter-advance-limit.ts';
-export { NO_VOTE } from './writes/counter-round.ts';
+export { NOT_IN_SYNC } from './writes/counter-round.ts';
 export { headInRefusal } from './writes/head-limit.ts';
-export { type RetryPolicy, sendWithRetries } from './writes/send-with-retries.ts';
 export { isOutOfTurn, TURN_MAX } from './writes/turns.ts';
 export { WriteCoordinator } from './writes/write-coordinator.ts';
 export type { WritePorts } from './writes/write-ports.ts';

@@ -9,7 +9,7 @@
  */
 import { MendlogError } from '../errors/mendlog-error.ts';
 import { decodeFrame, ERASER_ATTEMPT, frameAppendKeyAt, frameIsEraser, type LogRecord } from './record.ts';
-import { formatVersion, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.ts';
+import { formatVersion, readVersion, VERSION_BYTES, type Version, writeVersion } from './versions-and-ids.ts';
 
 /** An eraser before it has a version. */
 export type Eraser = Required<Pick<LogRecord, 'value' | 'append' | 'eraser'>>;

@@ -10,7 +10,7 @@
 
 import { LIMITS } from '../common/limits.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
-import { compareVersions, type Version } from './version.ts';
+import { compareVersions, type Version } from './versions-and-ids.ts';
 
 export type RecordKey = Uint8Array;
 

@@ -28,7 +28,7 @@ import {
   putKey,
   type RecordKey,
 } from './record-key.ts';
-import { readCounter, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.ts';
+import { readCounter, readVersion, VERSION_BYTES, type Version, writeVersion } from './versions-and-ids.ts';
 
 export interface LogRecord {
   readonly version: Version;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { canForgetLayout, type LayoutFacts, layoutChange } from '../../src/cluster/layout-change.ts';
-import { preferenceList } from '../../src/cluster/placement.ts';
+import { preferenceList } from '../../src/cluster/replica-placement.ts';
 import type { ClusterLayout, KnownLayout } from '../../src/ports/stored/membership.ts';
 import { majorityOf } from '../../src/quorum/consistency-levels.ts';
 

@@ -10,7 +10,7 @@ import {
   type NodeFacts,
   planMove,
 } from '../../src/cluster/membership/plan-move.ts';
-import { preferenceList, rankedMembers } from '../../src/cluster/placement.ts';
+import { preferenceList, rankedMembers } from '../../src/cluster/replica-placement.ts';
 import type { Membership } from '../../src/ports/stored/membership.ts';
 import { jointSet, majorityOf, quorumOf } from '../../src/quorum/consistency-levels.ts';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { preferenceList } from '../../src/cluster/placement.ts';
+import { preferenceList } from '../../src/cluster/replica-placement.ts';
 
 const nodesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 const partitions = Array.from({ length: 6000 }, (_, i) => `partition-${i}`);

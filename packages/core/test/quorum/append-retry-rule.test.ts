@@ -1,8 +1,8 @@
 // The retry rule for appends, for every error code.
 import { expect, test } from 'vitest';
-import { type ErrorCode, isErrorCode } from '../../src/errors/codes-and-http-statuses.ts';
+import { type ErrorCode, isErrorCode } from '../../src/errors/codes-statuses-and-retryability.ts';
 import { type ErrorDetails, MendlogError } from '../../src/errors/mendlog-error.ts';
-import { type AppendBudget, decideRetry, FIRST_SEND } from '../../src/quorum/writes/append-retry-rule.ts';
+import { type AppendBudget, decideRetry, FIRST_SEND } from '../../src/quorum/retries/write-retry-rule.ts';
 
 const BUDGET: AppendBudget = { sendsMax: 1000 };
 

@@ -14,7 +14,7 @@ import type { RangeQuery, RangeReadPorts } from '../../src/quorum/range-reads/ra
 import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
 import { type RangeStore, serveRangeRequest } from '../../src/quorum/range-reads/serve-range-request.ts';
 import { frameVersion } from '../../src/record/record.ts';
-import { formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/version.ts';
+import { formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/versions-and-ids.ts';
 import { oracleKernel } from '../support/oracle-kernel.ts';
 
 export const NODES = ['a', 'b', 'c'] as const;

@@ -1,6 +1,6 @@
 // Fake write ports. Requests are held until a test responds, in any order.
 
-import type { ErrorCode } from '../../src/errors/codes-and-http-statuses.ts';
+import type { ErrorCode } from '../../src/errors/codes-statuses-and-retryability.ts';
 import { MendlogError } from '../../src/errors/mendlog-error.ts';
 import type { ApplyResult, HintBatch } from '../../src/ports/store.ts';
 import { itemsOf, type PackedGroup } from '../../src/protocol/packed.ts';
@@ -8,7 +8,7 @@ import type { HeadsRequest } from '../../src/quorum/writes/counter-round.ts';
 import type { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
 import type { WritePorts } from '../../src/quorum/writes/write-ports.ts';
 import { decodeFrame } from '../../src/record/record.ts';
-import { readVersion, VERSION_BYTES, type Version } from '../../src/record/version.ts';
+import { readVersion, VERSION_BYTES, type Version } from '../../src/record/versions-and-ids.ts';
 import { version } from '../support/bytes.ts';
 
 export const INCARNATION = version(1, 7).origin;

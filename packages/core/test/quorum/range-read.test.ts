@@ -8,7 +8,7 @@ import {
   VERSION_HIGHEST,
   versionAfter,
   versionBefore,
-} from '../../src/record/version.ts';
+} from '../../src/record/versions-and-ids.ts';
 import { version } from '../support/bytes.ts';
 import { entry, everything, listing } from '../support/listings.ts';
 

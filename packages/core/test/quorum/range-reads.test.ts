@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
 import { encodeFrame, frameVersion } from '../../src/record/record.ts';
-import { versionAfter, versionBefore } from '../../src/record/version.ts';
+import { versionAfter, versionBefore } from '../../src/record/versions-and-ids.ts';
 import { utf8, version } from '../support/bytes.ts';
 import { EVERYTHING, NODES, RangeCluster } from './held-range-ports.ts';
 

@@ -5,7 +5,7 @@ import { doubtfulKeys, withoutSuperseded } from '../../src/quorum/range-reads/su
 import { versionKey } from '../../src/record/eraser.ts';
 import { encodeFrame, frameVersion, type LogRecord } from '../../src/record/record.ts';
 import { appendKey, putKey } from '../../src/record/record-key.ts';
-import { originFromBits } from '../../src/record/version.ts';
+import { originFromBits } from '../../src/record/versions-and-ids.ts';
 
 const APPEND_ID = new Uint8Array(16).fill(7);
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import type { HintBatch } from '../../src/ports/store.ts';
 import { decodePacked } from '../../src/protocol/packed.ts';
-import { NO_VOTE } from '../../src/quorum/writes/counter-round.ts';
+import { NOT_IN_SYNC } from '../../src/quorum/writes/counter-round.ts';
 import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
 import { HeldWritePorts, hintOf, INCARNATION, recordsOf, WriteEvents } from './held-write-ports.ts';
 import { acknowledged, groupOf, refused, setUp } from './write-harness.ts';
@@ -149,7 +149,7 @@ describe('write coordinator: group commit and counter round', () => {
     const outcomes = submitAlone([groupOf('p', 'x')]);
     expect(ports.questions.map(({ question }) => question.node)).toEqual(['c']);
     events.failHeads('c');
-    events.tell('b', NO_VOTE);
+    events.tell('b', NOT_IN_SYNC);
     expect(outcomes).toMatchObject([
       { ok: false, error: { code: 'UNAVAILABLE', details: { needed: 2, missing: [], withoutVote: ['b'] } } },
     ]);
@@ -159,7 +159,7 @@ describe('write coordinator: group commit and counter round', () => {
   test('write coordinator: a recovering coordinator uses the heads of its peers, and its own writes count (n=3, w=2)', () => {
     const { ports, writes, events, submitAlone } = setUp();
     ports.newStores.add('a');
-    expect(writes.reportHeads(['p'])).toEqual([NO_VOTE]);
+    expect(writes.reportHeads(['p'])).toEqual([NOT_IN_SYNC]);
     const outcomes = submitAlone([groupOf('p', 'x')]);
     expect(ports.questions.map(({ question }) => question.node)).toEqual(['b', 'c']);
     events.tell('b', 4);
@@ -181,7 +181,7 @@ describe('write coordinator: group commit and counter round', () => {
     if (asked === undefined) throw new Error('c was to be asked');
     expect(asked.question).toEqual({ node: 'c', partitions: ['p', 'q'] });
     // It has caught up with one of the two.
-    writes.onHeads(asked.commit, asked.question, [NO_VOTE, 3]);
+    writes.onHeads(asked.commit, asked.question, [NOT_IN_SYNC, 3]);
     for (const node of ['a', 'c']) events.store(node);
     expect(outcomes).toMatchObject([[refused('UNAVAILABLE')], [acknowledged(4, 2)]]);
   });

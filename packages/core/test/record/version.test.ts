@@ -14,7 +14,7 @@ import {
   VERSION_LOWEST,
   type Version,
   writeVersion,
-} from '../../src/record/version.ts';
+} from '../../src/record/versions-and-ids.ts';
 import { anyVersion, hex, version } from '../support/bytes.ts';
 
 function encoded(version: Version): Uint8Array {

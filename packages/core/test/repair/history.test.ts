@@ -50,7 +50,7 @@ function outage() {
 
 function proveAll(logs: Record<string, HistoryLog>, nowMs: number): void {
   for (const log of Object.values(logs))
-    for (const [node] of log.unproven()) log.event({ ...EQUAL, node }, nowMs);
+    for (const [node] of log.unverified()) log.event({ ...EQUAL, node }, nowMs);
 }
 
 test('history: two observers and their copies make one incident, which is equal only once all have compared', () => {
@@ -68,7 +68,7 @@ test('history: two observers and their copies make one incident, which is equal 
   expect(summaries({ n1: logs.n1, n2: logs.n2 }, 50_000)[0]).toBe(
     'n3 has been down for 3.0 s and has missed 1 record.',
   );
-  expect(logs.n1.unproven()).toEqual([]);
+  expect(logs.n1.unverified()).toEqual([]);
 });
 
 test('history: an outage whose observer stopped at once is left out, or has no duration', () => {
@@ -124,7 +124,7 @@ test('history: a restart cuts ongoing states short, and a shutdown of all nodes 
   expect(summaries({ n1: new HistoryLog('n1', 'd', n1.entries(200)) })).toEqual([]);
   const restarted = new HistoryLog('n1', 'd', n1.entries(600_000));
   expect(summaries({ n1: restarted })).toEqual(['n3 was down for at least 10 min.']);
-  expect(restarted.unproven()).toEqual([['n3', 600_000]]);
+  expect(restarted.unverified()).toEqual([['n3', 600_000]]);
 });
 
 test('history: an outage outlasts the restart of its observer, unless the node was seen since', () => {
@@ -257,7 +257,7 @@ test('history: a comparison from before the clock was set back proves nothing ab
   proveAll({ n1 }, 502_000);
   during(n1, DOWN, [0, 1000]);
   expect(incidents({ n1 })).toMatchObject([{ status: 'equal' }, { status: 'unverified' }]);
-  expect(n1.unproven()).toEqual([['n3', 1000]]);
+  expect(n1.unverified()).toEqual([['n3', 1000]]);
   proveAll({ n1 }, 2000);
   expect(incidents({ n1 })).toMatchObject([{ equalMs: 502_000 }, { equalMs: 2000 }]);
 });

@@ -6,7 +6,7 @@ import {
   type RangeStore,
 } from '../../src/quorum/range-reads/serve-range-request.ts';
 import { encodeFrame, frameVersion } from '../../src/record/record.ts';
-import { compareVersions, formatVersion, type Version } from '../../src/record/version.ts';
+import { compareVersions, formatVersion, type Version } from '../../src/record/versions-and-ids.ts';
 
 const VALUE_BYTES = 64 * 1024;
 const RECORDS = 200;

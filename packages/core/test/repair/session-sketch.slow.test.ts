@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import { CELL_BYTES, ROW_BYTES, symbolsBytesMax } from '../../src/digest/kernel.ts';
 import { LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.ts';
-import { formatVersion, type Version } from '../../src/record/version.ts';
+import { formatVersion, type Version } from '../../src/record/versions-and-ids.ts';
 import { SegmentRound } from '../../src/repair/anti-entropy/segment-round.ts';
 import { listing } from '../support/listings.ts';
 import { MemoryReplica, type Peer, peerWith, record, runSession } from '../support/memory-replica.ts';

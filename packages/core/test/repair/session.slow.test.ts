@@ -6,7 +6,7 @@ import { ROW_BYTES } from '../../src/digest/kernel.ts';
 import { allRows, DIGEST_LAYOUT } from '../../src/digest/layout.ts';
 import { MendlogError } from '../../src/errors/mendlog-error.ts';
 import { compareTags, LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.ts';
-import { formatVersion, type Version } from '../../src/record/version.ts';
+import { formatVersion, type Version } from '../../src/record/versions-and-ids.ts';
 import { AntiEntropySession, type SessionStep } from '../../src/repair/anti-entropy/session.ts';
 import { version } from '../support/bytes.ts';
 import { entry, listing, tag } from '../support/listings.ts';

@@ -1,6 +1,6 @@
 // Small tools for bytes and versions.
 import * as fc from 'fast-check';
-import { originFromBits, type Version } from '../../src/record/version.ts';
+import { originFromBits, type Version } from '../../src/record/versions-and-ids.ts';
 
 export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 export const fromHex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));

@@ -11,7 +11,7 @@ import {
   VERSION_LOWEST,
   type Version,
   writeVersion,
-} from '../../src/record/version.ts';
+} from '../../src/record/versions-and-ids.ts';
 
 /** A range that holds every version. */
 export const everything = (limit = 100): VersionRange => ({

@@ -11,7 +11,7 @@ import {
 } from '../../src/protocol/listing.ts';
 import { hasPrefix, type RecordItem } from '../../src/protocol/record-items.ts';
 import { encodeFrame } from '../../src/record/record.ts';
-import { compareVersions, formatVersion, type Version } from '../../src/record/version.ts';
+import { compareVersions, formatVersion, type Version } from '../../src/record/versions-and-ids.ts';
 import {
   type HeldRecords,
   type HeldRequest,

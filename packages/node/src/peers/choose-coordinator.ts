@@ -1,7 +1,7 @@
 /** Chooses the replica that coordinates a partition's calls, and leads its repairs, purges and retention. */
 import { MendlogError } from '@mendlog/core';
 import type { Peers } from './peers.ts';
-import type { Placement } from './placement.ts';
+import type { Placement } from './replica-set-cache.ts';
 
 /** Returns the partition's coordinator. Throws UNAVAILABLE if no replica is alive. */
 export function coordinatorOf(

@@ -8,7 +8,7 @@ import type { Clocks } from './clocks.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { MembershipView } from './membership-view.ts';
 import type { Peers } from './peers.ts';
-import type { Placement } from './placement.ts';
+import type { Placement } from './replica-set-cache.ts';
 
 /** Names some of the parts, as in `CommonParts<'runtime' | 'store'>`. */
 export type CommonParts<Name extends keyof Parts> = Pick<Parts, Name>;

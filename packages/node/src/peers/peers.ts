@@ -56,7 +56,7 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly log: Log;
   readonly diskMonitor?: DiskMonitor;
   /** Builds the handshake request for a peer. A gateway sends none. */
-  readonly greeting?: (nodeId: string) => HeartbeatRequest;
+  readonly handshake?: (nodeId: string) => HeartbeatRequest;
   /** Checks a heartbeat response before its sender counts as alive. Throws to refuse the peer. */
   readonly admit?: (heartbeat: Heartbeat) => void;
   /** Checks that a response with a new epoch comes from this cluster. Throws to refuse the peer. */
@@ -486,13 +486,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         this.#refused(peer, new MendlogError('BAD_CONFIG', why));
         return;
       }
-      const handshake = this.#options.greeting?.(peer.id);
-      const greeting = handshake === undefined ? {} : { store: handshake };
+      const handshake = this.#options.handshake?.(peer.id);
       const { epoch } = this.view;
       const input = {
         to,
         ...(this.#announced && { from: this.self }),
-        ...greeting,
+        ...(handshake && { store: handshake }),
         ...(epoch > 0 && { membership: epochRequestFor(this, peer.epoch, this.#announced) }),
       };
       const sentMs = this.#options.runtime.now();

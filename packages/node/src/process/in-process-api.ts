@@ -21,15 +21,15 @@ import {
 import type { Partitions } from '../api/calls/partitions/procedures.ts';
 import {
   type ProofQuery,
-  proof as proofCalls,
   type TreesQuery,
   type VerifyQuery,
-} from '../api/calls/proof/procedures.ts';
+  proof as verificationCalls,
+} from '../api/calls/verification/procedures.ts';
 import type { MerkleBuild, MerkleComparison } from '../protocol/merkle-messages.ts';
 import type { PartitionDetails } from '../protocol/partition-details.ts';
-import type { MerkleTreePair, ProofStatus, Verification } from '../protocol/proof-messages.ts';
 import type { RecordService } from '../protocol/record-service.ts';
 import { LOCAL_CALLER } from '../protocol/request-caller.ts';
+import type { MerkleTreePair, ProofStatus, Verification } from '../protocol/verification-messages.ts';
 import type { NodeHandlers } from './all-handlers.ts';
 
 /** The calls that a node serves to its peers. */
@@ -113,9 +113,9 @@ export function serviceOf(
       partitions.update({ partitionId, ...structuredClone(patch) }, caller),
     trimPartition: async (partitionId, to) => partitions.trim({ partitionId, to }, caller),
     dropPartition: async (partitionId) => partitions.drop({ partitionId }, caller),
-    verify: async (query = {}) => proof.verify(valid(proofCalls.verify.declared.input, query), caller),
-    proof: async (query = {}) => proof.status(valid(proofCalls.status.declared.input, query), caller),
-    merkleTrees: async (query) => proof.trees(valid(proofCalls.trees.declared.input, query), caller),
+    verify: async (query = {}) => proof.verify(valid(verificationCalls.verify.declared.input, query), caller),
+    proof: async (query = {}) => proof.status(valid(verificationCalls.status.declared.input, query), caller),
+    merkleTrees: async (query) => proof.trees(valid(verificationCalls.trees.declared.input, query), caller),
     merkleBuild: async (partitionId, nodeUrl) => merkle.build({ partitionId, nodeUrl }, caller),
     merkleCompare: async (partitionId, node1Url, node2Url) =>
       merkle.compare({ partitionId, node1Url, node2Url }, caller),

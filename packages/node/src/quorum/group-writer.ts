@@ -1,7 +1,7 @@
 /**
  * Writes groups of records for callers that have no append keys of their own, such as HTTP senders. Appends
  * get their keys here, and a group whose outcome is unknown is settled, or sent again under the same keys, so that
- * one copy remains (core/src/quorum/writes/append-retry-rule.ts).
+ * one copy remains (core/src/quorum/retries/write-retry-rule.ts).
  */
 
 import {

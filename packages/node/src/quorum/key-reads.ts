@@ -18,7 +18,7 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../peers/common-parts.ts';
 import type { Peers } from '../peers/peers.ts';
-import type { Placement } from '../peers/placement.ts';
+import type { Placement } from '../peers/replica-set-cache.ts';
 import type { CountedReads, ReplicationMetrics } from '../ports/metrics.ts';
 import { beforeLookup, lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.ts';
 import type { LevelOf } from '../protocol/record-service.ts';

@@ -25,7 +25,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { atIterationEnd, SharedCalls } from '@mendlog/transport/shared-calls';
 import type { CommonParts } from '../peers/common-parts.ts';
 import type { PeerCalls, Peers } from '../peers/peers.ts';
-import type { Placement } from '../peers/placement.ts';
+import type { Placement } from '../peers/replica-set-cache.ts';
 import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.ts';
 import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.ts';
 import type { RequestedLevel } from '../protocol/record-service.ts';

@@ -25,7 +25,7 @@ import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.ts';
 import type { Clocks } from '../peers/clocks.ts';
 import type { Peers } from '../peers/peers.ts';
-import type { Placement } from '../peers/placement.ts';
+import type { Placement } from '../peers/replica-set-cache.ts';
 import type { CountedWrites, ReplicationMetrics } from '../ports/metrics.ts';
 import type { Acknowledgement } from '../protocol/heartbeat-messages.ts';
 import type { LevelOf } from '../protocol/record-service.ts';

@@ -18,7 +18,7 @@ import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../peers/common-parts.ts';
 import type { Peers } from '../peers/peers.ts';
-import type { Placement } from '../peers/placement.ts';
+import type { Placement } from '../peers/replica-set-cache.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
 import { unpackPages } from '../protocol/packed-pages.ts';
 import type { DigestsOutcome, DigestsRequest } from '../protocol/peer-calls/read-calls.ts';

@@ -16,7 +16,7 @@ import type { Log } from '../common/log.ts';
 import type { Clocks } from '../peers/clocks.ts';
 import type { DiskMonitor } from '../peers/disk-monitor.ts';
 import type { PeerCalls, Peers } from '../peers/peers.ts';
-import type { Placement } from '../peers/placement.ts';
+import type { Placement } from '../peers/replica-set-cache.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
 import type { ReplicationObserver } from '../ports/observer.ts';
 import type { CallsOf } from '../protocol/handler-types.ts';
@@ -71,7 +71,7 @@ interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeo
 interface LocalAccess {
   readonly store: Store;
   readonly lineage: Lineage;
-  readonly recovery: Pick<ReplicaRecovery, 'expectInSync' | 'isInSyncOn' | 'greeting'>;
+  readonly recovery: Pick<ReplicaRecovery, 'expectInSync' | 'isInSyncOn' | 'isInSync'>;
   readonly load: Pick<ForegroundLoad, 'isIdle'>;
   readonly diskMonitor: Pick<DiskMonitor, 'problem'>;
 }

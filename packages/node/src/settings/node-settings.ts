@@ -78,7 +78,7 @@ const REPLICA_SETTINGS = {
     expected: 'a name such as eu-west-1a',
     meaning: 'rack or availability zone of this node (`serve`)',
   }),
-  /** The shape of the Merkle trees with which replicas are compared. */
+  /** The shape of the Merkle trees that the API shows. Repair does not use them. */
   merkle: {
     depth: integer([0, MERKLE_DEPTH_MAX], MERKLE_DEFAULT.depth, {
       meaning: 'depth of the Merkle trees: 2^depth leaves',

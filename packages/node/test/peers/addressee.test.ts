@@ -27,7 +27,7 @@ test('addressee: the wrong node is told nothing, and is left when the address is
   await using cluster = await BareCluster.start(2);
   let url = cluster.urlOf('n1');
   const warn = vi.fn();
-  const greeting = vi.fn();
+  const handshake = vi.fn();
   const peers = new Peers({
     runtime: systemNetwork.runtime,
     dial: (target, events) => systemNetwork.dial({ ...target, url }, events),
@@ -36,12 +36,12 @@ test('addressee: the wrong node is told nothing, and is left when the address is
     token: peerToken(loadKernel(), secret),
     psk: pskOf(secret),
     log: { debug() {}, info() {}, warn },
-    greeting,
+    handshake,
   });
   onTestFinished(() => peers.close());
   await peers.firstContact();
   expect(warn).toHaveBeenCalledWith('the address of a peer leads to node n1', { peer: 'n2' });
-  expect(greeting).not.toHaveBeenCalled();
+  expect(handshake).not.toHaveBeenCalled();
   url = cluster.urlOf('n2');
   await soon('the right node', () => peers.isAlive('n2'));
 });

@@ -1,6 +1,6 @@
 import { preferenceList } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { Placement } from '../../src/peers/placement.ts';
+import { Placement } from '../../src/peers/replica-set-cache.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const PARTITIONS = Array.from({ length: 200 }, (_, i) => `p${i}`);

@@ -14,7 +14,7 @@ import {
   type ReplicationObserver,
   type RunningNode,
   startNode,
-  startProofTask,
+  startVerifiedTimesTask,
 } from '@mendlog/node/internal';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { BlockStore } from '@mendlog/storage/engine';
@@ -139,7 +139,7 @@ export class Machine {
         openSideFile: sideFilesOn(disk, process),
         ...(this.#options.keepsHistory && {
           openHistory: (context) => new NodeHealingHistory(sideFilesOn(disk, process), context),
-          startProofTask: (replica) => startProofTask(replica, sideFilesOn(disk, process)),
+          startVerifiedTimesTask: (replica) => startVerifiedTimesTask(replica, sideFilesOn(disk, process)),
         }),
         createServer: (options) => {
           if ('peer' in options.answers) observer.serving(this, options.answers);

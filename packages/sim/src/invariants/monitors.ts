@@ -9,7 +9,7 @@ import {
   type PackedGroup,
 } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
-import { NO_VOTE, type WriteOutcome } from '@mendlog/core/quorum';
+import { NOT_IN_SYNC, type WriteOutcome } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import {
   LOCAL_CALLER,
@@ -179,7 +179,7 @@ export class Monitors implements NodeObserver {
         continue;
       const request = { partitions: [partition], epoch };
       const response = peer.heads(request, LOCAL_CALLER);
-      if ('heads' in response && response.heads[0] !== NO_VOTE) this.#replicas.inSync(machine, partition);
+      if ('heads' in response && response.heads[0] !== NOT_IN_SYNC) this.#replicas.inSync(machine, partition);
     }
   }
 

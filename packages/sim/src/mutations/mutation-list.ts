@@ -20,11 +20,11 @@ import {
   wrongClocks,
 } from './needs.ts';
 import { PROGRESS_MUTATIONS } from './progress-mutations.ts';
-import { PROOF_MUTATIONS } from './proof-mutations.ts';
 import { REGRESSION_MUTATIONS } from './regression-mutations.ts';
 import { SCAN_MUTATIONS } from './scan-mutations.ts';
 import { SERIAL_MUTATIONS } from './serial-mutations.ts';
 import { STORAGE_MUTATIONS } from './storage-mutations.ts';
+import { VERIFICATION_MUTATIONS } from './verification-mutations.ts';
 
 export const MUTATIONS: readonly Mutation[] = [
   {
@@ -973,7 +973,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...IDEMPOTENCY_MUTATIONS,
   ...ERASURE_MUTATIONS,
   ...PROGRESS_MUTATIONS,
-  ...PROOF_MUTATIONS,
+  ...VERIFICATION_MUTATIONS,
   ...REGRESSION_MUTATIONS,
   ...SCAN_MUTATIONS,
   ...SERIAL_MUTATIONS,

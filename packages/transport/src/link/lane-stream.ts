@@ -4,7 +4,7 @@
  * therefore hold many small messages or a part of a large one.
  */
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { asBuffer } from '../as-buffer.ts';
+import { asBuffer } from '../messages.ts';
 
 const LENGTH_BYTES = 4;
 

@@ -1,7 +1,7 @@
 /** What the page says about two Merkle trees, and which two it shows. */
 import type { Responses } from '../../api.ts';
 import { bytes, counted, listed, number } from '../../format-numbers-and-times.ts';
-import type { Verification } from '../proof/verdict.ts';
+import type { Verification } from '../verification/verdict.ts';
 
 export type TreePair = Responses['proof']['trees'];
 export type Branch = TreePair['levels'][number][number];

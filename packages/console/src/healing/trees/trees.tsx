@@ -4,7 +4,7 @@ import { api } from '../../api.ts';
 import { useLive } from '../../live.ts';
 import { type Loss, lossIn } from '../../losses.ts';
 import { Card, Choice, FailureNote } from '../../parts/basics.tsx';
-import type { Verification } from '../proof/verdict.ts';
+import type { Verification } from '../verification/verdict.ts';
 import { type Subject, worstOf } from './comparison.ts';
 import { TreePairView } from './tree-pair.tsx';
 

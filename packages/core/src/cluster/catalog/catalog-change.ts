@@ -25,7 +25,12 @@
 
 import type { CatalogEntry, ProposedEntry } from '../../ports/stored/catalog.ts';
 import { majorityOf } from '../../quorum/consistency-levels.ts';
-import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.ts';
+import {
+  compareVersions,
+  laterVersion,
+  VERSION_LOWEST,
+  type Version,
+} from '../../record/versions-and-ids.ts';
 import { haveSameContent } from './catalog-entry.ts';
 import type { CatalogAcceptance, CatalogPromise } from './catalog-state.ts';
 

@@ -15,7 +15,7 @@ import { MendlogError } from '../../errors/mendlog-error.ts';
 import { rulesText } from '../../extensions/retention/rules.ts';
 import type { CatalogEntry, PartitionOptions } from '../../ports/stored/catalog.ts';
 import { responsesNeeded } from '../../quorum/consistency-levels.ts';
-import { compareVersions, formatVersion, VERSION_LOWEST } from '../../record/version.ts';
+import { compareVersions, formatVersion, VERSION_LOWEST } from '../../record/versions-and-ids.ts';
 import { logFormatText } from './log-format.ts';
 
 /** Merges two nodes' entries for a partition. Both nodes get the same result. */

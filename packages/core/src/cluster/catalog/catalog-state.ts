@@ -32,7 +32,7 @@ import {
   ORIGIN_HIGHEST,
   VERSION_LOWEST,
   type Version,
-} from '../../record/version.ts';
+} from '../../record/versions-and-ids.ts';
 import { catalogEntryText, mergeEntries } from './catalog-entry.ts';
 
 export interface CatalogStatePorts {

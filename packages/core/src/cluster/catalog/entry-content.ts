@@ -2,7 +2,7 @@
 
 import type { Store } from '../../ports/store.ts';
 import type { CatalogEntry, LogFormat, PartitionOptions, Retention } from '../../ports/stored/catalog.ts';
-import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../../record/version.ts';
+import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../../record/versions-and-ids.ts';
 import type { EntryContent } from './catalog-change.ts';
 
 /** The options that can change after a partition is created. */

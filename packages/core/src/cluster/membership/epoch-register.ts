@@ -4,7 +4,12 @@
  */
 
 import type { EpochBallots, Membership } from '../../ports/stored/membership.ts';
-import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.ts';
+import {
+  compareVersions,
+  laterVersion,
+  VERSION_LOWEST,
+  type Version,
+} from '../../record/versions-and-ids.ts';
 
 /** The state after a prepare request, or an accept request if there is a value. Undefined if it is refused. */
 export function afterBallot(

@@ -7,7 +7,7 @@ import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
 import type { CatalogEntry, ConsistencyLevel, ProposedEntry } from '../../ports/stored/catalog.ts';
 import type { Member, Membership, Move, Roster } from '../../ports/stored/membership.ts';
 import { majorityOf, responsesNeeded } from '../../quorum/consistency-levels.ts';
-import { rankedMembers } from '../placement.ts';
+import { rankedMembers } from '../replica-placement.ts';
 import { hasSamePlacement, idsOf, MEMBERS_MAX } from './membership.ts';
 
 export interface MembershipChange {

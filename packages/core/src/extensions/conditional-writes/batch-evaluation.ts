@@ -14,7 +14,7 @@ import { requestAbandoned } from '../../quorum/caller.ts';
 import { headLimitRefusal } from '../../quorum/writes/head-limit.ts';
 import { refusedWrite, type WriteOutcome } from '../../quorum/writes/write-request.ts';
 import { stampDraft } from '../../record/record.ts';
-import { formatVersion, type Version } from '../../record/version.ts';
+import { formatVersion, type Version } from '../../record/versions-and-ids.ts';
 import { idempotencyConflict, type StoredKey } from '../idempotency-keys.ts';
 import type { BatchState } from './batch-state.ts';
 import { isAsExpected } from './conditional-write.ts';

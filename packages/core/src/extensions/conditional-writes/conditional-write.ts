@@ -6,7 +6,7 @@ import type { WriteLevel } from '../../quorum/consistency-levels.ts';
 import { checkDrafts } from '../../quorum/writes/write-request.ts';
 import { isSerialPartition } from '../../record/partition-name.ts';
 import { frameAppendKeyAt, frameHasKey } from '../../record/record.ts';
-import { ORIGIN_PATTERN } from '../../record/version.ts';
+import { ORIGIN_PATTERN } from '../../record/versions-and-ids.ts';
 import { checkIdempotencyKey } from '../idempotency-keys.ts';
 
 /** A condition on the key of a put or delete. A deleted, expired, purged or trimmed key is absent. */

@@ -2,7 +2,7 @@
  * Records which owner has assigned which of a serial partition's latest counters. A version belongs to the partition's
  * history only if its origin is the one recorded here, even if its record has since been overwritten.
  */
-import type { Version } from '../../record/version.ts';
+import type { Version } from '../../record/versions-and-ids.ts';
 
 /** Each entry holds from its counter until the next one. */
 export type CounterOrigins = readonly (readonly [from: number, origin: string])[];

@@ -6,7 +6,7 @@ import type { KeyOutcome } from '../../quorum/key-reads/key-read-request.ts';
 import { victimOf } from '../../record/eraser.ts';
 import { decodeFrame, frameIsEraser, frameIsTombstone, frameKey, frameVersion } from '../../record/record.ts';
 import { APPEND_NAMESPACE, type RecordKey } from '../../record/record-key.ts';
-import { parseRecordId, type Version } from '../../record/version.ts';
+import { parseRecordId, type Version } from '../../record/versions-and-ids.ts';
 import type { ConditionalWrite } from './conditional-write.ts';
 import type { SlotPosition } from './modify-keys.ts';
 

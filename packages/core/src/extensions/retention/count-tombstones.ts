@@ -4,7 +4,12 @@
  */
 import { LIMITS } from '../../common/limits.ts';
 import type { Store, TombstoneTotals } from '../../ports/store.ts';
-import { ORIGIN_HIGHEST, ORIGIN_LOWEST, VERSION_HIGHEST, type Version } from '../../record/version.ts';
+import {
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  VERSION_HIGHEST,
+  type Version,
+} from '../../record/versions-and-ids.ts';
 
 /** Counts a partition's tombstones, yielding after each page so that other work can run. */
 export function* countTombstones(

@@ -10,7 +10,7 @@ import {
   VERSION_HIGHEST,
   type Version,
   versionAfter,
-} from '../../record/version.ts';
+} from '../../record/versions-and-ids.ts';
 import { findErasers } from './count-erasers.ts';
 import { sumOf } from './max-age-and-size-limits.ts';
 

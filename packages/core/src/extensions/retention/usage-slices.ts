@@ -3,7 +3,7 @@ import { ALL_COUNTERS, type IndexRange } from '../../digest/layout.ts';
 import type { Store } from '../../ports/store.ts';
 import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.ts';
 import { readFrame } from '../../record/record.ts';
-import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.ts';
+import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/versions-and-ids.ts';
 import { findErasers } from './count-erasers.ts';
 import { sumOf } from './max-age-and-size-limits.ts';
 

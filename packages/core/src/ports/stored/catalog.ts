@@ -1,5 +1,5 @@
 /** The partitions' options, as a store keeps them. See cluster/catalog. */
-import type { Version } from '../../record/version.ts';
+import type { Version } from '../../record/versions-and-ids.ts';
 
 export interface PartitionOptions {
   /** The number of nodes that store the partition. It cannot be changed later. */

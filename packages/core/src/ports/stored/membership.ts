@@ -1,5 +1,5 @@
 /** The members of a cluster, as a store keeps them. See cluster/membership. */
-import type { Version } from '../../record/version.ts';
+import type { Version } from '../../record/versions-and-ids.ts';
 
 export interface ClusterLayout {
   /** Node IDs, in any order. */

@@ -33,7 +33,7 @@ import { MendlogError } from '../../errors/mendlog-error.ts';
 import { compareHoldings } from '../../protocol/key-claims.ts';
 import { APPEND_NAMESPACE } from '../../record/record-key.ts';
 import { type KeyRepair, keyRepairs } from '../read-repair/pack-key-repairs.ts';
-import type { Exclusion } from '../replica-selection.ts';
+import type { Exclusion } from '../replicas-to-read.ts';
 import { SpeculativeReads } from '../speculative-reads.ts';
 import type { KeyReadPorts, KeyResponses } from './key-read-ports.ts';
 import { GONE, KeyReadQueue } from './key-read-queue.ts';

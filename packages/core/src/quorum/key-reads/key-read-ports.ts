@@ -7,7 +7,7 @@ import type { KeyState } from '../../protocol/key-claims.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
 import type { RecordKey } from '../../record/record-key.ts';
 import type { ReplicaSet } from '../consistency-levels.ts';
-import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 
 export interface KeyQuery {
   readonly partition: string;

@@ -9,7 +9,7 @@ import { MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
 import { checkRecordKey } from '../../record/record-key.ts';
 import { NO_DEADLINE, requestAbandoned } from '../caller.ts';
 import { responsesNeeded } from '../consistency-levels.ts';
-import { type Exclusion, queueTimeMs } from '../replica-selection.ts';
+import { type Exclusion, queueTimeMs } from '../replicas-to-read.ts';
 import { replicaSetOf } from '../writes/group-commit.ts';
 import type { KeyQuery, KeyReadPorts } from './key-read-ports.ts';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.ts';

@@ -2,7 +2,7 @@
 
 import { type Caller, lastDeadlineMs } from '../caller.ts';
 import type { Level } from '../consistency-levels.ts';
-import { type Exclusion, ReplicaSelection } from '../replica-selection.ts';
+import { type Exclusion, ReplicaSelection } from '../replicas-to-read.ts';
 import type { KeyQuery, KeyResponses } from './key-read-ports.ts';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.ts';
 import { type TrimmedAppend, type Winner, winnerOf } from './key-winner.ts';

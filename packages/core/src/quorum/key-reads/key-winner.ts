@@ -2,7 +2,7 @@
 
 import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.ts';
 import { compareClaims } from '../../record/record-key.ts';
-import { compareVersions, type Version } from '../../record/version.ts';
+import { compareVersions, type Version } from '../../record/versions-and-ids.ts';
 import { replicasToRepair } from '../read-repair/replicas-a-get-repairs.ts';
 import type { KeyResponses } from './key-read-ports.ts';
 

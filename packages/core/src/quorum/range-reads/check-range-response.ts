@@ -3,7 +3,7 @@ import { ROW_BYTES } from '../../digest/kernel.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { VersionRange } from '../../protocol/listing.ts';
 import { frameVersion } from '../../record/record.ts';
-import { compareVersions, type Version } from '../../record/version.ts';
+import { compareVersions, type Version } from '../../record/versions-and-ids.ts';
 import { orderOf } from './merge-listings.ts';
 import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './range-messages.ts';
 

@@ -17,7 +17,7 @@
 import type { Listing, VersionRange } from '../../protocol/listing.ts';
 import { frameVersion } from '../../record/record.ts';
 import type { RecordKey } from '../../record/record-key.ts';
-import { compareVersions, formatVersion, type Version } from '../../record/version.ts';
+import { compareVersions, formatVersion, type Version } from '../../record/versions-and-ids.ts';
 import { mergeListings, orderOf, type RangeReadResponse } from './merge-listings.ts';
 import type { FramesResponse } from './range-messages.ts';
 import { cutPage, type RangeTask } from './range-task.ts';

@@ -23,7 +23,7 @@ import {
   type Version,
   versionAfter,
   versionBefore,
-} from '../../record/version.ts';
+} from '../../record/versions-and-ids.ts';
 
 export interface RangeReadResponse {
   /** The resulting records, in range order. */

@@ -3,7 +3,7 @@
  * are equal if the records are, and a listing identifies records without their values.
  */
 import type { Listing, VersionRange } from '../../protocol/listing.ts';
-import type { Version } from '../../record/version.ts';
+import type { Version } from '../../record/versions-and-ids.ts';
 
 export type RangeRequest = { readonly partition: string } & (
   | { readonly ask: 'pages' | 'digests'; readonly ranges: readonly VersionRange[] }

@@ -31,7 +31,7 @@ import { type Level, responsesNeeded } from '../consistency-levels.ts';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
 import { recordRepairs } from '../read-repair/pack-range-repairs.ts';
-import { type Exclusion, isRepairRefused } from '../replica-selection.ts';
+import { type Exclusion, isRepairRefused } from '../replicas-to-read.ts';
 import { checkRangeResponse } from './check-range-response.ts';
 import { type Lacking, ListedRanges } from './listed-ranges.ts';
 import type { RangePage, RangeRequest, RangeResponse } from './range-messages.ts';

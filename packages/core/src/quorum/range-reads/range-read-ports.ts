@@ -5,7 +5,7 @@
 
 import type { PackedGroup } from '../../protocol/packed.ts';
 import type { ReplicaSet } from '../consistency-levels.ts';
-import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 import type { RangeRequest } from './range-messages.ts';
 
 export interface RangeQuery {

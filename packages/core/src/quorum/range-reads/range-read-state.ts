@@ -3,11 +3,11 @@
 import { LIMITS } from '../../common/limits.ts';
 import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.ts';
 import type { Listing, VersionRange } from '../../protocol/listing.ts';
-import { laterVersion, ORIGIN_LOWEST } from '../../record/version.ts';
+import { laterVersion, ORIGIN_LOWEST } from '../../record/versions-and-ids.ts';
 import type { Caller } from '../caller.ts';
 import type { Level } from '../consistency-levels.ts';
 import type { ReadRepairMode } from '../key-reads/key-read-request.ts';
-import { ReplicaSelection } from '../replica-selection.ts';
+import { ReplicaSelection } from '../replicas-to-read.ts';
 import type { ListedRanges } from './listed-ranges.ts';
 import type { RangePage, RangeRequest, RangeResponse } from './range-messages.ts';
 import type { RangeReadPorts } from './range-read-ports.ts';

@@ -4,7 +4,7 @@ import { rowCount } from '../../digest/row-count.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { VersionRange } from '../../protocol/listing.ts';
 import { frameVersion } from '../../record/record.ts';
-import type { Version } from '../../record/version.ts';
+import type { Version } from '../../record/versions-and-ids.ts';
 import { rangeBeyond } from './merge-listings.ts';
 import type { RangeDigest, RangePage } from './range-messages.ts';
 import { PAGE_BYTES_MAX } from './serve-range-request.ts';

@@ -11,7 +11,7 @@ import {
   versionsOfEntries,
 } from '../../protocol/listing.ts';
 import { frameVersion } from '../../record/record.ts';
-import { compareVersions, formatVersion, type Version } from '../../record/version.ts';
+import { compareVersions, formatVersion, type Version } from '../../record/versions-and-ids.ts';
 import type {
   FramesResponse,
   RangeDigest,

@@ -7,7 +7,7 @@
 import { versionKey } from '../../record/eraser.ts';
 import { frameIsEraser, frameKey, frameVersion } from '../../record/record.ts';
 import { appendKey, compareClaims, type RecordKey } from '../../record/record-key.ts';
-import { compareVersions, formatVersion, type Version } from '../../record/version.ts';
+import { compareVersions, formatVersion, type Version } from '../../record/versions-and-ids.ts';
 
 /** Returns the distinct keys to look up for the records that some queried replica lacks. */
 export function doubtfulKeys(

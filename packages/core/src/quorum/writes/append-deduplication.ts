@@ -27,7 +27,7 @@ import { itemsOf, type PackedGroup } from '../../protocol/packed.ts';
 import { isSerialPartition } from '../../record/partition-name.ts';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.ts';
 import { APPEND_NAMESPACE } from '../../record/record-key.ts';
-import type { Version } from '../../record/version.ts';
+import type { Version } from '../../record/versions-and-ids.ts';
 import { acknowledgementsNeeded, type Level, majorityOf, type ReplicaSet } from '../consistency-levels.ts';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
 import type { KeyQuery } from '../key-reads/key-read-ports.ts';

@@ -2,7 +2,7 @@
  * Tracks each partition's head, which is the highest counter that this coordinator knows: stored locally, learned in a
  * counter round, or assigned to a write in flight. A head never decreases.
  */
-import { checkCounterJump } from '../../record/version.ts';
+import { checkCounterJump } from '../../record/versions-and-ids.ts';
 import { Turns } from './turns.ts';
 
 export class AssignedHeads {

@@ -4,7 +4,7 @@
  */
 import type { HintBatch } from '../../ports/store.ts';
 import { encodePacked } from '../../protocol/packed.ts';
-import { VERSION_BYTES, writeVersion } from '../../record/version.ts';
+import { VERSION_BYTES, writeVersion } from '../../record/versions-and-ids.ts';
 import type { Cohort } from './group-commit.ts';
 
 export interface HintMaker {

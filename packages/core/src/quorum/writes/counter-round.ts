@@ -14,7 +14,7 @@
  *
  * Invariant: only in-sync replicas count toward the majority, each of them once.
  *
- * Example, with N=3: coordinator A is in sync, so it needs one peer. B is recovering and responds with NO_VOTE, so A
+ * Example, with N=3: coordinator A is in sync, so it needs one peer. B is recovering and responds with NOT_IN_SYNC, so A
  * queries C. C reports 9, which completes the round, and the write gets a counter above 9.
  */
 import { majorityOf } from '../consistency-levels.ts';
@@ -24,7 +24,7 @@ import { type Cohort, partitionsOf } from './group-commit.ts';
  * Sent instead of a counter by a replica that is still recovering the partition. Such a replica "has no vote": it may
  * lack writes that it once acknowledged, so its counter may be too low, and it does not count toward the majority.
  */
-export const NO_VOTE = -1;
+export const NOT_IN_SYNC = -1;
 
 /** A request for a peer's head (highest counter) in each of these partitions. */
 export interface HeadsRequest {
@@ -40,7 +40,7 @@ interface Part {
   readonly left: string[];
   readonly waiting: Set<HeadsRequest>;
   /** Replicas known to be recovering, including this node. */
-  readonly withoutVote: string[];
+  readonly recovering: string[];
   /** Number of responses still needed. */
   missing: number;
 }
@@ -51,7 +51,7 @@ interface RoundPorts {
   isInSyncOn(partition: string, node: string): boolean;
 }
 
-export type FailedCohort = Pick<Part, 'cohort' | 'withoutVote'>;
+export type FailedCohort = Pick<Part, 'cohort' | 'recovering'>;
 
 export class CounterRound {
   readonly #parts: Part[] = [];
@@ -75,8 +75,8 @@ export class CounterRound {
       // @mutation counter-round-too-small
       const missing = majorityOf(cohort.replicas) - own;
       if (missing <= 0) continue;
-      const withoutVote = isReplica && own === 0 ? [self] : [];
-      this.#parts.push({ cohort, partitions, left, waiting: new Set(), withoutVote, missing });
+      const recovering = isReplica && own === 0 ? [self] : [];
+      this.#parts.push({ cohort, partitions, left, waiting: new Set(), recovering, missing });
     }
   }
 
@@ -109,14 +109,14 @@ export class CounterRound {
     });
   }
 
-  /** Records a response: a counter or NO_VOTE for each requested partition. */
+  /** Records a response: a counter or NOT_IN_SYNC for each requested partition. */
   responded(request: HeadsRequest, heads: readonly number[]): void {
     let at = 0;
     for (const part of this.#requested.get(request) ?? []) {
       const reported = heads.slice(at, at + part.partitions.length);
       at += part.partitions.length;
       if (!part.waiting.delete(request)) continue;
-      if (reported.includes(NO_VOTE)) part.withoutVote.push(request.node);
+      if (reported.includes(NOT_IN_SYNC)) part.recovering.push(request.node);
       else part.missing--;
     }
   }

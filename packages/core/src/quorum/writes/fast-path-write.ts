@@ -23,7 +23,7 @@
  * others for up to 100 ms.
  */
 import type { MendlogError } from '../../errors/mendlog-error.ts';
-import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 import type { Cohort } from './group-commit.ts';
 
 /** The fast path is used once this many commits in a row, including the new one, have not overlapped another. */

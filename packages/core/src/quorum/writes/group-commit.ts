@@ -3,7 +3,7 @@
  * is counted once per cohort, regardless of the number of records, and a cohort's outcome is reported only once.
  */
 
-import type { ErrorCode } from '../../errors/codes-and-http-statuses.ts';
+import type { ErrorCode } from '../../errors/codes-statuses-and-retryability.ts';
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
 import type { Caller } from '../caller.ts';

@@ -4,7 +4,7 @@
  * other replicas suffice. So it neither holds up the quorum nor makes the coordinator keep records in memory.
  */
 import { LIMITS } from '../../common/limits.ts';
-import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 import type { Commit } from './commit.ts';
 import type { Cohort } from './group-commit.ts';
 

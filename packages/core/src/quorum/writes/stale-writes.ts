@@ -3,7 +3,7 @@
  * counter at or below which a replica accepts no new writes.) The replica has not stored them, and no hint may deliver
  * them.
  */
-import type { ErrorCode } from '../../errors/codes-and-http-statuses.ts';
+import type { ErrorCode } from '../../errors/codes-statuses-and-retryability.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { Commit } from './commit.ts';
 import { type Cohort, countResponse, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.ts';

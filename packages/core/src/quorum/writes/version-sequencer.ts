@@ -36,8 +36,8 @@ import {
   FastPathWrite,
 } from './fast-path-write.ts';
 import { type Cohort, cohortsOf, partitionsOf, refuseWrite, responseOf } from './group-commit.ts';
-import { placeAgain } from './write-placement.ts';
 import type { WritePorts } from './write-ports.ts';
+import { placeAgain } from './write-targets.ts';
 
 /** A pause of this process that is longer than this may have made callers repeat their appends on another node. */
 export const LONG_PAUSE_MS = 250;
@@ -221,12 +221,12 @@ export class VersionSequencer {
 }
 
 function withoutMajority(
-  { cohort: { replicas }, withoutVote }: FailedCohort,
+  { cohort: { replicas }, recovering }: FailedCohort,
   ports: WritePorts,
 ): MendlogError {
   const missing = replicas.filter((node) => !ports.isAlive(node));
-  const why = withoutVote.length === 0 ? '' : ` (still recovering: ${withoutVote.join(', ')})`;
+  const why = recovering.length === 0 ? '' : ` (still recovering: ${recovering.join(', ')})`;
   return new MendlogError('UNAVAILABLE', `no majority of replicas is available${why}: nothing was written`, {
-    details: { needed: majorityOf(replicas), missing, withoutVote },
+    details: { needed: majorityOf(replicas), missing, withoutVote: recovering },
   });
 }

@@ -33,7 +33,7 @@ import { checkFrame } from '../../record/record.ts';
 import { AssignedHeads } from './assigned-heads.ts';
 import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.ts';
 import { hintsFor } from './commit-hints.ts';
-import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.ts';
+import { CounterRound, type HeadsRequest, NOT_IN_SYNC } from './counter-round.ts';
 import type { FastPathWrite } from './fast-path-write.ts';
 import {
   type Cohort,
@@ -49,10 +49,10 @@ import {
 import { ReplicaBacklogs } from './replica-backlogs.ts';
 import { countTooLate, type RefusingMark } from './stale-writes.ts';
 import { VersionSequencer } from './version-sequencer.ts';
-import { placeAgain } from './write-placement.ts';
 import type { WritePorts } from './write-ports.ts';
 import { WriteQueue, type WriteRequest } from './write-queue.ts';
 import type { WriteOutcome } from './write-request.ts';
+import { placeAgain } from './write-targets.ts';
 
 export class WriteCoordinator {
   readonly #ports: WritePorts;
@@ -97,11 +97,11 @@ export class WriteCoordinator {
     return this.#heads.head(partition);
   }
 
-  /** This node's response to a counter round: per partition, its highest counter or NO_VOTE. */
+  /** This node's response to a counter round: per partition, its highest counter or NOT_IN_SYNC. */
   reportHeads(partitions: readonly string[]): number[] {
     const { self } = this.#ports;
     return partitions.map((partition) =>
-      this.#ports.isInSyncOn(partition, self) ? this.head(partition) : NO_VOTE,
+      this.#ports.isInSyncOn(partition, self) ? this.head(partition) : NOT_IN_SYNC,
     );
   }
 
@@ -180,7 +180,7 @@ export class WriteCoordinator {
     if (commit === undefined) return;
     if (commit.fastPath?.verdict === 'open') {
       if (commit.isStale) {
-        this.#proveStale(commit);
+        this.#verifyStale(commit);
         return;
       }
       this.#prove(commit, commit.fastPath, node);
@@ -300,7 +300,7 @@ export class WriteCoordinator {
    * Handles the acceptance of a fast-path write that was sent in an earlier epoch. The acceptance confirms the
    * versions, but is no acknowledgement in this epoch, so the writes are sent again.
    */
-  #proveStale(commit: Commit): void {
+  #verifyStale(commit: Commit): void {
     if (hasAllOutcomes(commit)) this.#ports.mayDiffer(partitionsOf(commit.writes));
     commit.pending.clear();
     commit.isDoneHere = true;

@@ -6,7 +6,7 @@
 import type { ApplyResult, HintBatch } from '../../ports/store.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
 import type { ReplicaSet } from '../consistency-levels.ts';
-import type { ReplicaPorts } from '../replica-selection.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 import type { HeadsRequest } from './counter-round.ts';
 
 export interface WritePorts extends ReplicaPorts {

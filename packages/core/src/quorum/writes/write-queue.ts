@@ -13,13 +13,13 @@ import { isSerialPartition } from '../../record/partition-name.ts';
 import { draftFloor, frameVersion } from '../../record/record.ts';
 import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.ts';
 import type { WriteLevel } from '../consistency-levels.ts';
-import { queueTimeMs } from '../replica-selection.ts';
+import { queueTimeMs } from '../replicas-to-read.ts';
 import type { AssignedHeads } from './assigned-heads.ts';
 import { CounterAdvanceLimit } from './counter-advance-limit.ts';
 import { type PendingWrite, refuseWrite } from './group-commit.ts';
-import { placeAgain, placementOf } from './write-placement.ts';
 import type { WritePorts } from './write-ports.ts';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from './write-request.ts';
+import { placeAgain, placementOf } from './write-targets.ts';
 
 export interface WriteRequest extends Omit<WriteOptions, 'level'> {
   /**

@@ -7,7 +7,7 @@ import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { Store } from '../../ports/store.ts';
 import { type PackedGroup, packItems } from '../../protocol/packed.ts';
 import { PAGE_BYTES_MAX, type RangeStore } from '../../quorum/range-reads/serve-range-request.ts';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.ts';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../../record/versions-and-ids.ts';
 import type { ReplicaSummary } from './session.ts';
 
 export interface PartitionSnapshot {

@@ -9,7 +9,7 @@ import { MendlogError } from '../../errors/mendlog-error.ts';
 import { LISTING_ENTRY_BYTES } from '../../protocol/listing.ts';
 import { hasPrefix, type RecordItem } from '../../protocol/record-items.ts';
 import { framesOf, type RangeStore } from '../../quorum/range-reads/serve-range-request.ts';
-import { readCounter, readVersion, VERSION_BYTES, type Version } from '../../record/version.ts';
+import { readCounter, readVersion, VERSION_BYTES, type Version } from '../../record/versions-and-ids.ts';
 import { entriesNear } from '../copying/held-versions.ts';
 
 export interface ItemsResponse {

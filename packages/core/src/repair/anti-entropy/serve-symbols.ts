@@ -16,7 +16,7 @@ import {
   tagsOfEntries,
   type VersionRange,
 } from '../../protocol/listing.ts';
-import { readCounter } from '../../record/version.ts';
+import { readCounter } from '../../record/versions-and-ids.ts';
 
 /** The segments of a partition to read, as inclusive, non-overlapping ranges of segment indexes. */
 export interface HeldRequest {

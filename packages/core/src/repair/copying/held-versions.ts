@@ -8,7 +8,7 @@ import {
   type VersionRange,
   versionsOfEntries,
 } from '../../protocol/listing.ts';
-import { formatVersion, type Version } from '../../record/version.ts';
+import { formatVersion, type Version } from '../../record/versions-and-ids.ts';
 
 /** Counters this close are looked up together, since a listing's overhead equals about twenty entries. */
 const NEAR_COUNTERS = 16;

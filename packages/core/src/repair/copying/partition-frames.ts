@@ -3,7 +3,7 @@
 import { LIMITS } from '../../common/limits.ts';
 import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.ts';
 import { FRAME_VERSION_AT } from '../../record/record.ts';
-import { VERSION_BYTES } from '../../record/version.ts';
+import { VERSION_BYTES } from '../../record/versions-and-ids.ts';
 
 export interface PartitionFrame {
   readonly partition: string;

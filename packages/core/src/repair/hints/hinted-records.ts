@@ -4,7 +4,7 @@ import type { HintBatch } from '../../ports/store.ts';
 import { decodePacked, encodePacked, itemsOf, packItems } from '../../protocol/packed.ts';
 import { checkPartitionName } from '../../record/partition-name.ts';
 import { checkFrame, frameVersion } from '../../record/record.ts';
-import { formatVersion, readVersion, VERSION_BYTES, type Version } from '../../record/version.ts';
+import { formatVersion, readVersion, VERSION_BYTES, type Version } from '../../record/versions-and-ids.ts';
 
 export function hintedRecords({ groups }: HintBatch): number {
   return groups.reduce((sum, { versions }) => sum + versions.length / VERSION_BYTES, 0);

@@ -74,7 +74,7 @@ export const isCorruption = ({ kind }: HistoryEntry): boolean =>
   kind === 'corruption-found' || kind === 'corruption-repaired';
 
 /** Whether an entry describes something that may leave replicas different, so that a comparison must follow it. */
-export const needsProof = (entry: HistoryEntry): boolean =>
+export const needsVerification = (entry: HistoryEntry): boolean =>
   entry.kind !== 'replicas-equal' && entry.kind !== 'repair-paused' && entry.kind !== 'records-erased';
 
 /** The reason of a `replicas-equal` entry whose observer had nothing to compare. */
@@ -86,12 +86,12 @@ export const NOTHING_SHARED = 'no shared partitions';
 export const NODE_LEFT = 'a node has left';
 
 /** Whether an entry records a real comparison that found the replicas equal, rather than a stand-in for one. */
-export const isProof = ({ kind, reason }: HistoryEntry): boolean =>
+export const isVerification = ({ kind, reason }: HistoryEntry): boolean =>
   kind === 'replicas-equal' && reason === undefined;
 
 /** Whether an incident's entries show that the replicas were verified equal, with no comparison left undone. */
-export const isProven = (entries: readonly HistoryEntry[]): boolean =>
-  entries.some(isProof) && !entries.some(({ reason }) => reason === NODE_LEFT);
+export const isVerified = (entries: readonly HistoryEntry[]): boolean =>
+  entries.some(isVerification) && !entries.some(({ reason }) => reason === NODE_LEFT);
 
 export const pairOf = ({ observer, node }: HistoryEntry): string => `${observer}\n${node}`;
 
@@ -105,13 +105,14 @@ export const follows = (comparison: HistoryEntry, trouble: HistoryEntry): boolea
   !trouble.isOngoing && endOf(comparison) >= endOf(trouble) && comparison.revision > trouble.revision;
 
 /** Returns, for each observer and node, the latest entry that needs a comparison and has not been followed by one. */
-export function awaitingProof(entries: readonly HistoryEntry[]): HistoryEntry[] {
+export function awaitingVerification(entries: readonly HistoryEntry[]): HistoryEntry[] {
   return [...Map.groupBy(entries, pairOf).values()].flatMap((ofPair) => {
     const newestFirst = ofPair.sort((a, b) => endOf(b) - endOf(a));
     const comparisons = ofKind(newestFirst, 'replicas-equal');
     return (
-      newestFirst.find((entry) => needsProof(entry) && !comparisons.some((equal) => follows(equal, entry))) ??
-      []
+      newestFirst.find(
+        (entry) => needsVerification(entry) && !comparisons.some((equal) => follows(equal, entry)),
+      ) ?? []
     );
   });
 }

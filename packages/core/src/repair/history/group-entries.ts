@@ -11,7 +11,7 @@ import {
   isCorruption,
   isDelivery,
   NEAR_MS,
-  needsProof,
+  needsVerification,
   ofKind,
   pairOf,
 } from './entries.ts';
@@ -33,7 +33,7 @@ class Group {
   /**
    * For each pair of observer and node, the comparisons that took place after all of the pair's entries in this group.
    */
-  readonly #proofs = new Map<string, readonly HistoryEntry[]>();
+  readonly #verifications = new Map<string, readonly HistoryEntry[]>();
 
   constructor(first: HistoryEntry, comparisons: ReadonlyMap<string, readonly HistoryEntry[]>) {
     this.first = first;
@@ -45,10 +45,10 @@ class Group {
     const endMs = entry.isOngoing ? Number.POSITIVE_INFINITY : endOf(entry);
     this.entries.push(entry);
     this.endMs = Math.max(this.endMs, endMs);
-    if (!needsProof(entry)) return;
+    if (!needsVerification(entry)) return;
     const pair = pairOf(entry);
-    const candidates = this.#proofs.get(pair) ?? this.#comparisons.get(pair) ?? [];
-    this.#proofs.set(
+    const candidates = this.#verifications.get(pair) ?? this.#comparisons.get(pair) ?? [];
+    this.#verifications.set(
       pair,
       candidates.filter((equal) => follows(equal, entry)),
     );
@@ -59,8 +59,8 @@ class Group {
    * only its own partitions. Empty unless every pair has one.
    */
   proof(): HistoryEntry[] {
-    const found = [...this.#proofs.values()].flatMap(([first]) => first ?? []);
-    return found.length === this.#proofs.size ? found : [];
+    const found = [...this.#verifications.values()].flatMap(([first]) => first ?? []);
+    return found.length === this.#verifications.size ? found : [];
   }
 
   isProvenAt(atMs: number): boolean {
@@ -74,7 +74,7 @@ class Group {
     if (entries.filter(({ observer }) => observer === entry.observer).length >= OBSERVER_ENTRIES_MAX)
       return false;
     if (gapMs <= 0) return true;
-    if (!needsProof(entry)) return false;
+    if (!needsVerification(entry)) return false;
     if (this.isProvenAt(entry.startMs)) return false;
     if (isOwed(entries)) return gapMs <= NEAR_MS || isConsequence(entry);
     const isNextOutage =
@@ -89,7 +89,7 @@ class Group {
   explains(difference: HistoryEntry): boolean {
     const { first } = this;
     return (
-      needsProof(first) &&
+      needsVerification(first) &&
       !isCorruption(first) &&
       !isSharedDowntime(first) &&
       (first.node === difference.node || first.node === difference.observer) &&

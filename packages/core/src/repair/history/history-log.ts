@@ -1,11 +1,11 @@
 /** One node's healing history: its own observations, and copies of other nodes' entries. */
 import {
-  awaitingProof,
+  awaitingVerification,
   type EntryKind,
   endOf,
   type HistoryEntry,
   NO_COUNTS,
-  needsProof,
+  needsVerification,
   type PartitionCount,
   shifted,
   totalOf,
@@ -59,9 +59,9 @@ export class HistoryLog {
    * Returns the nodes whose outage, repair or similar incident has ended, but that no later comparison has shown to be
    * equal. Each comes with the incident's end time, after which that comparison must take place.
    */
-  unproven(): [node: string, afterMs: number][] {
-    const troubled = [...this.#open.values()].filter((entry) => entry.isOngoing && needsProof(entry));
-    return awaitingProof([...this.#entries.values()].filter(({ observer }) => observer === this.#self))
+  unverified(): [node: string, afterMs: number][] {
+    const troubled = [...this.#open.values()].filter((entry) => entry.isOngoing && needsVerification(entry));
+    return awaitingVerification([...this.#entries.values()].filter(({ observer }) => observer === this.#self))
       .filter(({ node }) => !troubled.some((entry) => entry.node === node))
       .map((entry) => [entry.node, endOf(entry)]);
   }
@@ -98,7 +98,7 @@ export class HistoryLog {
       events: 1,
       isOngoing: true,
     };
-    if (known === undefined && needsProof(state)) this.#endBursts(seen.node);
+    if (known === undefined && needsVerification(state)) this.#endBursts(seen.node);
     this.#put(keyOf(seen), withCounts(state, counts));
     return known === undefined;
   }
@@ -167,7 +167,9 @@ export class HistoryLog {
   }
 
   #hasOnlyReadRepairs(node: string): boolean {
-    const bursts = [...this.#open.values()].filter((entry) => entry.node === node && needsProof(entry));
+    const bursts = [...this.#open.values()].filter(
+      (entry) => entry.node === node && needsVerification(entry),
+    );
     return bursts.length === 1 && bursts[0]?.kind === 'read-repair';
   }
 

@@ -5,9 +5,9 @@ import {
   endOf,
   type HistoryEntry,
   isDelivery,
-  isProof,
-  isProven,
-  needsProof,
+  isVerification,
+  isVerified,
+  needsVerification,
   ofKind,
   totalOf,
 } from './entries.ts';
@@ -94,7 +94,7 @@ export function incidentWithin(
 }
 
 function describe(entries: readonly HistoryEntry[]): Incident {
-  const proof = entries.filter(isProof);
+  const proof = entries.filter(isVerification);
   const events = entries.filter(({ kind }) => kind !== 'replicas-equal');
   const startMs = Math.min(...events.map((entry) => entry.startMs));
   const partitions = [
@@ -113,7 +113,7 @@ function describe(entries: readonly HistoryEntry[]): Incident {
       partitions.length > ENTRY_PARTITIONS_MAX || events.some((entry) => entry.hasMorePartitions),
     startMs,
     durationMs: Math.max(...events.map(endOf)) - startMs,
-    equalMs: isProven(entries) ? Math.max(...proof.map(endOf)) : null,
+    equalMs: isVerified(entries) ? Math.max(...proof.map(endOf)) : null,
     records: totalOf(events.filter(isDelivery)),
     bytes: totalOf(events.filter(isDelivery), 'bytes'),
     repairedBy: {
@@ -130,7 +130,7 @@ function statusOf(entries: readonly HistoryEntry[]): Incident['status'] {
   const isReplaced = entries.some(isDelivery);
   if (entries.some(({ reason, isOngoing }) => reason === 'lost' && (isOngoing || !isReplaced))) return 'lost';
   if (entries.some(({ isOngoing }) => isOngoing)) return 'ongoing';
-  if (isProven(entries)) return 'equal';
+  if (isVerified(entries)) return 'equal';
   const hasNoReplicas = entries.some(({ kind, reason }) => kind === 'replicas-equal' || reason === 'removed');
-  return entries.some(needsProof) && !hasNoReplicas ? 'unverified' : 'ended';
+  return entries.some(needsVerification) && !hasNoReplicas ? 'unverified' : 'ended';
 }

@@ -2,10 +2,10 @@
 
 import { isDowntime } from './downtimes.ts';
 import {
-  awaitingProof,
+  awaitingVerification,
   endOf,
   type HistoryEntry,
-  isProof,
+  isVerification,
   NO_COUNTS,
   NODE_LEFT,
   ofKind,
@@ -63,7 +63,7 @@ export function withOpenOutages(
   const isOutage = ({ kind, isOngoing }: HistoryEntry): boolean => kind === 'node-down' && !isOngoing;
   const showsAlive = (entry: HistoryEntry, node: string): boolean =>
     entry.observer === node ||
-    (entry.node === node && (isProof(entry) || (isOutage(entry) && !entry.isPartial)));
+    (entry.node === node && (isVerification(entry) || (isOutage(entry) && !entry.isPartial)));
   const aliveMs = new Map(
     down.map((node) => [node, Math.max(...entries.filter((entry) => showsAlive(entry, node)).map(endOf))]),
   );
@@ -81,7 +81,7 @@ export function withOpenOutages(
  * that the incident does not stay unverified forever.
  */
 export function withDepartures(entries: readonly HistoryEntry[], members: readonly string[]): HistoryEntry[] {
-  const ends = awaitingProof(entries)
+  const ends = awaitingVerification(entries)
     .filter(({ observer, node }) => !members.includes(observer) || !members.includes(node))
     .map(
       (last): HistoryEntry => ({

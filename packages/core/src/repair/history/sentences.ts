@@ -7,8 +7,8 @@ import {
   type HistoryEntry,
   isCorruption,
   isDelivery,
-  isProof,
-  isProven,
+  isVerification,
+  isVerified,
   NODE_LEFT,
   ofKind,
   periodsOf,
@@ -123,7 +123,7 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
   'replicas-equal'(all) {
     if (all.some(({ reason }) => reason === NODE_LEFT))
       return `A node left the cluster before ${observers(all)} had compared the replicas on ${nodes(all)}`;
-    return !all.some(isProof)
+    return !all.some(isVerification)
       ? `${observers(all)} had no replica on ${nodes(all)} to compare`
       : `${observers(all)} verified that the replicas on ${nodes(all)} were equal to the others`;
   },
@@ -138,7 +138,7 @@ export function entrySentence(entry: HistoryEntry): string {
 
 export function incidentSentences(entries: Entries): string {
   const clauses = entries.some(isCorruption) ? corruptionClauses(entries) : healingClauses(entries);
-  if (isProven(entries)) clauses.push('The replicas were then verified equal');
+  if (isVerified(entries)) clauses.push('The replicas were then verified equal');
   return clauses.flatMap((text) => (text ? `${text}.` : [])).join(' ');
 }
 
@@ -168,7 +168,7 @@ function healingClauses(entries: Entries): string[] {
   const [outage, recovery] = [clause(entries, 'node-down'), clause(entries, 'recovery')];
   const hinted = [ofKind(entries, 'hints-stored'), ofKind(entries, 'hints-dropped')];
   const missed = Math.max(...hinted.map((alike) => totalOf(alike)), totalOf(deliveries));
-  const undelivered = isProven(entries) ? missed - totalOf(deliveries) : 0;
+  const undelivered = isVerified(entries) ? missed - totalOf(deliveries) : 0;
   const namesMissed = !recovery && missed > 0 && (outage !== '' || deliveries.length > 0);
   const subject = outage ? `${outage} and` : nodes(deliveries);
   const causes = [

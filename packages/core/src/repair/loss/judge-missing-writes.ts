@@ -5,7 +5,7 @@
  * majority were missing writes at the same time. Otherwise it is known to be complete only if it matches the digest
  * that the store saved at its last clean shutdown.
  */
-import { spreadOverZones, type ZonedNode } from '../../cluster/placement.ts';
+import { spreadOverZones, type ZonedNode } from '../../cluster/replica-placement.ts';
 import { majorityOf } from '../../quorum/consistency-levels.ts';
 import type { HeldPartition, LossEntry, LostRange } from './loss-entry.ts';
 

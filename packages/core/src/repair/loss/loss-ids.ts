@@ -5,7 +5,7 @@
  * may be shown any of those IDs, and use it when its node is down or gone. So such an ID describes its loss: it ends in
  * the time at which the loss was found, and a checksum of the ID and one affected partition.
  */
-import { score } from '../../cluster/placement.ts';
+import { score } from '../../cluster/replica-placement.ts';
 import type { NodeLoss } from './loss-entry.ts';
 
 const DESCRIBED_ID = /^(.+-([0-9a-z]+))-[0-9a-z]+$/;

@@ -157,8 +157,8 @@ export class RecoveryState {
   }
 
   /** Handles a peer's handshake request and returns the response. */
-  onHandshakeRequest(node: string, { storeId, votes }: HandshakeRequest): HandshakeResponse {
-    this.#recordStore(node, storeId, votes);
+  onHandshakeRequest(node: string, { storeId, votes: isInSync }: HandshakeRequest): HandshakeResponse {
+    this.#recordStore(node, storeId, isInSync);
     const knows =
       this.#marker?.known[node] === storeId
         ? 'you'
@@ -169,8 +169,8 @@ export class RecoveryState {
   }
 
   /** Handles a peer's handshake response, which confirms that it knows of this store. */
-  onHandshakeResponse(node: string, { storeId, votes, knows }: HandshakeResponse): void {
-    this.#recordStore(node, storeId, votes);
+  onHandshakeResponse(node: string, { storeId, votes: isInSync, knows }: HandshakeResponse): void {
+    this.#recordStore(node, storeId, isInSync);
     if (this.#isInSync || !this.#ports.others.includes(node)) return;
     if (knows === 'another') this.#isNewcomer = true;
     if (knows === 'you') this.#isNamedFounder = true;
@@ -274,11 +274,11 @@ export class RecoveryState {
     this.#isSavingMarker = false;
   }
 
-  #recordStore(node: string, storeId: string, votes: boolean): void {
+  #recordStore(node: string, storeId: string, isInSync: boolean): void {
     if (!this.#ports.others.includes(node)) return;
     const before = this.#stores.get(node);
     this.#stores.set(node, storeId);
-    if (votes) this.#inSyncStores.set(node, storeId);
+    if (isInSync) this.#inSyncStores.set(node, storeId);
     if (before !== undefined && before !== storeId) this.#ports.storeReplaced(node);
   }
 

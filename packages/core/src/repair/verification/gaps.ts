@@ -4,7 +4,7 @@
  */
 import type { IndexRange } from '../../digest/layout.ts';
 import { LISTING_ENTRY_BYTES, type Listing } from '../../protocol/listing.ts';
-import { readCounter, readVersion, type Version } from '../../record/version.ts';
+import { readCounter, readVersion, type Version } from '../../record/versions-and-ids.ts';
 
 export interface Gap {
   readonly heldBy: string;

@@ -2,7 +2,7 @@
 
 import { type ErrorShape, MendlogError, toMendlogError, unlessUnreachable } from '@mendlog/core';
 import type { Peers } from '../../peers/peers.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.ts';
 import type { ReplicaCalls } from './replica-calls.ts';
 

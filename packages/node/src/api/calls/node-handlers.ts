@@ -16,12 +16,12 @@ import { membershipHandlers } from './membership/handlers.ts';
 import { merkleOnNode } from './merkle/handlers.ts';
 import { partitionsOnNode } from './partitions/handlers.ts';
 import { processHandlers } from './processes/handlers.ts';
-import { proofOnNode } from './proof/handlers.ts';
 import { relayHandlers } from './relay/handlers.ts';
 import type { RelayedTails } from './relay/relayed-tails.ts';
 import type { ReplicaCalls } from './replica-calls.ts';
 import { tokenHandlers } from './tokens/handlers.ts';
 import { transferOnNode } from './transfer/handlers.ts';
+import { verificationOnNode } from './verification/handlers.ts';
 
 export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' | 'partitionSizes'> {
   readonly relayedTails: RelayedTails;
@@ -57,7 +57,7 @@ export function replicaOnNode(
       ownChanges: (after) => partitionUpdates(replica, after),
     }),
     membership: membershipHandlers({ peers, membershipAdmin, hasSecret }),
-    proof: proofOnNode(replica),
+    proof: verificationOnNode(replica),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
     jobs: clusterJobs(runtime, peers, replica),

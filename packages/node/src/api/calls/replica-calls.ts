@@ -11,11 +11,11 @@ import { membership } from './membership/procedures.ts';
 import { merkle } from './merkle/procedures.ts';
 import { partitions } from './partitions/procedures.ts';
 import { processes } from './processes/procedures.ts';
-import { proof } from './proof/procedures.ts';
 import { records } from './records/procedures.ts';
 import { relay } from './relay/procedures.ts';
 import { tokens } from './tokens/procedures.ts';
 import { transfer } from './transfer/procedures.ts';
+import { proof } from './verification/procedures.ts';
 
 /** JSON calls, available over HTTP and WebSocket. The REST routes are derived from them. */
 export const replicaJsonCalls: ReplicaJsonCalls = {

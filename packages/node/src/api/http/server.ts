@@ -12,14 +12,14 @@ import type { ServerPsk } from '@mendlog/transport/psk';
 import { type Optional, withDefaults } from '../../common/with-defaults.ts';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.ts';
 import { bind } from './bind.ts';
-import type { Drainable } from './graceful-shutdown.ts';
+import type { Drainable } from './drain-and-shut-down.ts';
 import { serveProbe } from './livez-readyz.ts';
+import type { CertificateFiles } from './load-and-reload-certificates.ts';
 import { LocalConnections } from './local-connections.ts';
 import { endWith, refuseRequest } from './malformed-request.ts';
 import type { Api } from './request-router.ts';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.ts';
 import { refuse } from './rest-responses.ts';
-import type { CertificateFiles } from './tls-certificates.ts';
 import { type FirstBytes, serveTlsToo } from './tls-detection.ts';
 import { asksForWebSocket } from './upgrade-offers.ts';
 

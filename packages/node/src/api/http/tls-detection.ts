@@ -10,7 +10,7 @@ import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connectio
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Log } from '../../common/log.ts';
-import { type CertificateFiles, followFiles, tlsOptions } from './tls-certificates.ts';
+import { type CertificateFiles, followFiles, tlsOptions } from './load-and-reload-certificates.ts';
 
 export interface FirstByteOptions {
   readonly psk: ServerPsk;

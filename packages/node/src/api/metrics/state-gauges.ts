@@ -33,7 +33,7 @@ const PARTITION_SERIES_MAX = 1000;
 
 export function stateGauges(replica: Replica, { totals, disk, forecast, gate, faults }: NodeState): Metric[] {
   const { self, store, kernel, clocks, peers, quorumWrites, keyReads, diskMonitor } = replica;
-  const { hints, recovery, antiEntropy, detector, proofs, trees, scrubber, losses, copier } = replica;
+  const { hints, recovery, antiEntropy, detector, verifiedTimes, trees, scrubber, losses, copier } = replica;
   const peerIds = (): string[] => peers.nodeIds.filter((id) => id !== self);
   /** Fills in 0 for peers without a value. */
   const byPeer = (values: Readonly<Record<string, number>>): [string, number][] =>
@@ -104,12 +104,12 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
     gauge(
       'mendlog_store_votes',
       '1 if all partitions on this node are in sync, 0 while it is recovering',
-      () => (recovery.withoutVote() === undefined ? 1 : 0),
+      () => (recovery.status() === undefined ? 1 : 0),
     ),
     gauge(
       'mendlog_partitions_without_vote',
       'Partitions that this node is still recovering',
-      () => recovery.withoutVote()?.partitions ?? 0,
+      () => recovery.status()?.partitions ?? 0,
     ),
     gaugeBy('reason', 'mendlog_disk_refuses_writes', '1 while the disk refuses writes, by reason', () => {
       const trouble = disk.diskTrouble;
@@ -157,12 +157,12 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
     gauge(
       'mendlog_oldest_verified_age_seconds',
       'Longest time since the replicas of a partition were verified equal',
-      () => proofs.oldestAgeMs('verified') / 1000,
+      () => verifiedTimes.oldestAgeMs('verified') / 1000,
     ),
     gauge(
       'mendlog_oldest_scrubbed_age_seconds',
       'Longest time since a replica of a partition was scrubbed',
-      () => proofs.oldestAgeMs('scrubbed') / 1000,
+      () => verifiedTimes.oldestAgeMs('scrubbed') / 1000,
     ),
     gauge('mendlog_damaged_records', 'Corrupt records not yet repaired from another replica', () =>
       recordsIn(losses.damaged()),

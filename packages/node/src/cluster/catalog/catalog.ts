@@ -29,7 +29,7 @@ import { companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/ext
 import { partitionKey } from '@mendlog/merkle';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { MembershipView } from '../../peers/membership-view.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import { PlacedWrites } from './placed-writes.ts';

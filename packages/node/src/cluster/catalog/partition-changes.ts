@@ -24,7 +24,7 @@ import {
   updatedEntry,
 } from '@mendlog/core/cluster';
 import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
-import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
+import { majorityOf, NOT_IN_SYNC, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
@@ -39,7 +39,7 @@ import { partitionTotals } from './partition-totals.ts';
 export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly catalog: Catalog;
   readonly survey: Pick<PartitionSurvey, 'isKnown'>;
-  /** Returns the highest counter that this node knows of, or NO_VOTE if its replica is not in sync. */
+  /** Returns the highest counter that this node knows of, or NOT_IN_SYNC if its replica is not in sync. */
   readonly reportHead: (partition: string) => number;
   readonly entries: CatalogProposer;
   readonly guard: () => PartitionGuard;
@@ -276,11 +276,12 @@ export class PartitionChanges {
     const headAt = async (nodeId: string): Promise<number> => {
       if (nodeId === peers.self) return reportHead(partition);
       const { heads } = await peers.connectionTo(nodeId).call.peer.heads.query({ partitions: [partition] });
-      return heads[0] ?? NO_VOTE;
+      return heads[0] ?? NOT_IN_SYNC;
     };
     const done = await this.#onLive(replicas, async (nodeId) => {
       const reported = await headAt(nodeId);
-      if (reported === NO_VOTE) throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
+      if (reported === NOT_IN_SYNC)
+        throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
       head = Math.max(head, reported);
     });
     this.#expectDone(replicas, done, `the head of ${partition}`);

@@ -1,6 +1,6 @@
 /** The local totals of a partition, for lists and details. They are zero if this node does not hold it. */
 import type { Store } from '@mendlog/core';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import type { PartitionTotals } from '../../protocol/partition-details.ts';
 
 export function partitionTotals(

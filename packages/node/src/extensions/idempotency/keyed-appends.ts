@@ -1,6 +1,6 @@
 /**
  * Executes appends that have an idempotency key. All calls with one key act as a single writer that follows the
- * retry rule (core/src/quorum/writes/append-retry-rule.ts), and keep that writer's state in the key's register:
+ * retry rule (core/src/quorum/retries/write-retry-rule.ts), and keep that writer's state in the key's register:
  *
  *   unused --> sending attempt 0 --> sending attempt 1 --> ... --> stored --> unused, once its partition is dropped
  *

@@ -31,7 +31,7 @@ export function scheduleWarmUp(
   const task = tasksOf(parts.runtime).every('search-warm-up', CHECK_MS, async () => {
     const isLoading = isBusy() || bytesNow().compressed > bytes.compressed;
     bytes = bytesNow();
-    if (isLoading || bytes.compressed < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
+    if (isLoading || bytes.compressed < LOG_BYTES_MIN || !parts.recovery.isInSync) return;
     // Ignore errors: a failed warm-up only makes the first real query slower.
     await warmUp(parts, () => task.isClosed || parts.searches.hasSearched || isBusy()).catch(() => {});
     if (!isBusy() || ++attempts === ATTEMPTS_MAX) task.stop();

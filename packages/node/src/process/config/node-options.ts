@@ -2,8 +2,8 @@
 
 import type { NodeNotes } from '@mendlog/core';
 import type { Store } from '@mendlog/engine';
+import type { CertificateFiles } from '../../api/http/load-and-reload-certificates.ts';
 import type { HttpTimeouts } from '../../api/http/server.ts';
-import type { CertificateFiles } from '../../api/http/tls-certificates.ts';
 import type { Log } from '../../common/log.ts';
 import type { Optional } from '../../common/with-defaults.ts';
 import type { NODE_SETTINGS } from '../../settings/node-settings.ts';

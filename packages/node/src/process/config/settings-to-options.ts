@@ -1,6 +1,6 @@
 /** Converts settings to the options of createNode and createGateway. */
 import { MendlogError } from '@mendlog/core';
-import type { CertificateFiles } from '../../api/http/tls-certificates.ts';
+import type { CertificateFiles } from '../../api/http/load-and-reload-certificates.ts';
 import { NODE_SETTINGS } from '../../settings/node-settings.ts';
 import { SERVER_SETTINGS } from '../../settings/server-settings.ts';
 import { mapSettings, type SettingTable, type ValuesOf } from '../../settings/setting.ts';

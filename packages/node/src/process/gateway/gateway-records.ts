@@ -4,7 +4,7 @@ import { decodeItems } from '@mendlog/core';
 import { unlessUnknownCall } from '@mendlog/transport/previous-release';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
 import { packWrite, unpackOutcomes } from '../../protocol/packed-writes.ts';
 import type { RecordService } from '../../protocol/record-service.ts';

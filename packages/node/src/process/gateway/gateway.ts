@@ -20,15 +20,15 @@ import { membershipHandlers } from '../../api/calls/membership/handlers.ts';
 import { merkleOnGateway } from '../../api/calls/merkle/handlers.ts';
 import { partitionsOnGateway } from '../../api/calls/partitions/handlers.ts';
 import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.ts';
-import { proofOnGateway } from '../../api/calls/proof/handlers.ts';
 import { relayHandlers } from '../../api/calls/relay/handlers.ts';
 import { RelayedTails } from '../../api/calls/relay/relayed-tails.ts';
 import { tokenHandlers } from '../../api/calls/tokens/handlers.ts';
-import { drainServer } from '../../api/http/graceful-shutdown.ts';
+import { verificationOnGateway } from '../../api/calls/verification/handlers.ts';
+import { drainServer } from '../../api/http/drain-and-shut-down.ts';
 import { readinessOf } from '../../api/http/livez-readyz.ts';
+import type { CertificateFiles } from '../../api/http/load-and-reload-certificates.ts';
 import { OriginGuard } from '../../api/http/origin-guard.ts';
 import type { HttpTimeouts } from '../../api/http/server.ts';
-import type { CertificateFiles } from '../../api/http/tls-certificates.ts';
 import { TrustedProxies } from '../../api/http/trusted-proxies.ts';
 import { processMetrics } from '../../api/metrics/process-metrics.ts';
 import { AdmissionControl } from '../../api/overload/admission-control.ts';
@@ -44,7 +44,7 @@ import { Clocks } from '../../peers/clocks.ts';
 import { isMajorityAlive } from '../../peers/live-majority.ts';
 import { MembershipView } from '../../peers/membership-view.ts';
 import { Peers } from '../../peers/peers.ts';
-import { Placement } from '../../peers/placement.ts';
+import { Placement } from '../../peers/replica-set-cache.ts';
 import {
   checkTimeoutOrder,
   SERVER_DEFAULTS,
@@ -180,7 +180,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),
-    proof: proofOnGateway(clusterNodes),
+    proof: verificationOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
     jobs,

@@ -11,7 +11,7 @@ import { Authenticator } from '../../api/access/authentication.ts';
 import { TokenRefusals } from '../../api/access/token-refusals.ts';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.ts';
 import { RelayedTails } from '../../api/calls/relay/relayed-tails.ts';
-import { drainServer } from '../../api/http/graceful-shutdown.ts';
+import { drainServer } from '../../api/http/drain-and-shut-down.ts';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.ts';
 import { OriginGuard } from '../../api/http/origin-guard.ts';
 import type { ApiServer, ApiServerOptions } from '../../api/http/server.ts';
@@ -51,7 +51,7 @@ export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults'
 export interface NodePorts<Server extends NodeServer> extends ReplicaPorts {
   readonly matcher: Matcher;
   readonly scanHelper?: ScanHelper | undefined;
-  startProofTask?(replica: Replica): { close(): Promise<void> };
+  startVerifiedTimesTask?(replica: Replica): { close(): Promise<void> };
   createServer(options: ApiServerOptions & { readonly answers: NodeHandlers }): Server;
 }
 
@@ -103,7 +103,7 @@ export async function startNode<Server extends NodeServer>(
   const totals = withFailingTasks(tasks, () => ({
     ...replica.changedPartitions.totals(),
     kernel: replica.kernel.kind,
-    withoutVote: replica.recovery.withoutVote(),
+    withoutVote: replica.recovery.status(),
     ...replica.repairPause.status,
     disk: disk.diskTrouble,
     flushes: diskMonitor.problem,
@@ -214,7 +214,7 @@ export async function startNode<Server extends NodeServer>(
     ...processMetrics(replica.runtime, log, refusals),
   );
 
-  const proofTask = ports.startProofTask?.(replica);
+  const verifiedTimesTask = ports.startVerifiedTimesTask?.(replica);
   const unwatchPool = ports.threadPool?.watch((isFull) => {
     if (isFull)
       log.warn('the thread pool is full, so checkpoints and DNS lookups wait: raise UV_THREADPOOL_SIZE');
@@ -228,7 +228,7 @@ export async function startNode<Server extends NodeServer>(
     forecast.close();
     if (diskMonitor.problem === 'stalled')
       log.warn('the shutdown waits for a stalled disk; killing the process loses no acknowledged write');
-    closing ??= Promise.all([drainServer(runtime, server, shutdown), proofTask?.close()]).then(() =>
+    closing ??= Promise.all([drainServer(runtime, server, shutdown), verifiedTimesTask?.close()]).then(() =>
       shutDown({ replica, server, storage }, healing),
     );
     unwatchPool?.();

@@ -137,7 +137,7 @@ async function storeInFolder(
     membership: () => store.membership(),
     putMembership: (note) => store.putMembership(note),
     sureMs: () => loadTrustedTime(dataDir, onDamage),
-    putSureMs: (sureMs) => saveTrustedTime(dataDir, sureMs),
+    putSureMs: (trustedMs) => saveTrustedTime(dataDir, trustedMs),
     tokens: () => storedTokens().tokens,
     areTokensPartial: () => storedTokens().isPartial,
     putTokens: (tokens, isPartial = false) => saveTokens(dataDir, { tokens, isPartial }),

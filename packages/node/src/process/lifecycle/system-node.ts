@@ -14,7 +14,7 @@ import { NodeHealingHistory } from './node-history.ts';
 import { type RunningNode, startNode } from './node-lifecycle.ts';
 import { openNodeStore } from './node-store.ts';
 import { sideFilesIn } from './side-files.ts';
-import { startProofTask } from './verified-times-task.ts';
+import { startVerifiedTimesTask } from './verified-times-task.ts';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {
@@ -34,7 +34,7 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     openSideFile: options.store ? undefined : sideFilesIn(options.dataDir),
     openHistory: (context) =>
       new NodeHealingHistory(options.store ? undefined : sideFilesIn(options.dataDir), context),
-    startProofTask: (replica) => startProofTask(replica, sideFilesIn(options.dataDir)),
+    startVerifiedTimesTask: (replica) => startVerifiedTimesTask(replica, sideFilesIn(options.dataDir)),
     createServer: createApiServer,
   });
 }

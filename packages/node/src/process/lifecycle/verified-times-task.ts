@@ -7,8 +7,8 @@ import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
-import type { ScrubPosition } from '../../repair/scrub-pacer.ts';
-import type { SavedProofs } from '../../repair/verification/verified-times.ts';
+import type { ScrubPosition } from '../../repair/scrubber.ts';
+import type { SavedVerifiedTimes } from '../../repair/verification/verified-times.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
 import type { OpenSideFile } from './side-files.ts';
 
@@ -17,7 +17,7 @@ const SAVE_MS_MIN = 10_000;
 /** The interval between saves, per partition in the file. It keeps the writes at a few kilobytes per second. */
 const SAVE_MS_PER_PARTITION = 50;
 
-type Content = SavedProofs & {
+type Content = SavedVerifiedTimes & {
   readonly format: 1;
   readonly storeId: string;
   readonly scrub?: ScrubPosition | undefined;
@@ -39,21 +39,21 @@ const shape: z.ZodType<Content> = z.object({
   scrubs: z.array(z.tuple([z.string(), z.number()])),
 });
 
-export function startProofTask(
+export function startVerifiedTimesTask(
   replica: Replica,
   openFile: OpenSideFile | undefined,
 ): { close(): Promise<void> } {
-  const { runtime, store, proofs, proofExchange, scrubber, log } = replica;
+  const { runtime, store, verifiedTimes, reportExchange, scrubber, log } = replica;
   const onProblem = (problem: string) => log.warn('the times of verification are not kept', { problem });
   const file = openFile?.({ name: 'proof.json', shape, onProblem });
   const loaded = file?.load();
   if (loaded?.storeId === store.storeId) {
-    proofs.restore(loaded);
+    verifiedTimes.restore(loaded);
     if (loaded.scrub !== undefined) scrubber.resume(loaded.scrub);
   }
 
   const current = (): Content => {
-    const { partitions, scrubs } = proofs.saved;
+    const { partitions, scrubs } = verifiedTimes.saved;
     // The verified times learn of this node's last scrub only with the next poll.
     const own = scrubber.scrubbedAtMs === undefined ? [] : [[replica.self, scrubber.scrubbedAtMs] as const];
     return {
@@ -75,7 +75,7 @@ export function startProofTask(
   const task = tasksOf(runtime)
     .every('verification', POLL_MS, async () => {
       if (runtime.now() >= saveAtMs) tasksOf(runtime).run('verification-save', save);
-      await proofExchange.poll().catch((thrown: unknown) => {
+      await reportExchange.poll().catch((thrown: unknown) => {
         reportUnlessCoded(runtime, 'verification', thrown);
         log.debug('the proof could not be updated', { error: messageOf(thrown) });
       });

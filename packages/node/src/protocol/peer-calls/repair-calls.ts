@@ -14,8 +14,13 @@ import { FINGERPRINT_BYTES, type FingerprintResponse } from '../fingerprint-chec
 import type { MerkleComparison, TreeView } from '../merkle-messages.ts';
 import type { PackedRange, PackedSnapshots } from '../packed-snapshots.ts';
 import { mutation, query } from '../peer-call.ts';
-import { type PartitionProof, type ProofReport, type ScanProgress, ScanRequest } from '../proof-messages.ts';
 import { Bytes, Counter, NodeId, PartitionId } from '../schemas.ts';
+import {
+  type PartitionVerification,
+  type ScanProgress,
+  ScanRequest,
+  type VerificationReport,
+} from '../verification-messages.ts';
 import {
   type Packed,
   PageBytes,
@@ -36,7 +41,7 @@ const ReplicaSummaryShape = z.object({
 
 const Segment = z.int().min(0).max(allRows(0).to);
 
-export const PROOFS_PER_PAGE = 10_000;
+export const VERIFIED_TIMES_PER_PAGE = 10_000;
 export const ABANDONED_RESERVATIONS_MAX = 256;
 
 /** The ID (`claim`) under which a receiver reserves offered records for one sender, so that each is sent once. */
@@ -157,14 +162,17 @@ export const repairCalls = {
       suspects: z.array(PartitionId).max(VERIFIED_MAX),
     }),
   ).returns<FingerprintResponse>(),
-  proofReport: query(z.object({})).returns<ProofReport>(),
+  proofReport: query(z.object({})).returns<VerificationReport>(),
   /** Advances this node's part of a deep verification briefly, and returns its progress. */
   scanBytes: query(ScanRequest, { inAnyEpoch: true }).returns<ScanProgress>(),
   /** Returns when this node's partitions were last verified and scrubbed, in name order, starting at the given name. */
   proofs: query(
-    z.object({ from: z.string().max(LIMITS.storedNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
+    z.object({
+      from: z.string().max(LIMITS.storedNameMax),
+      limit: z.int().min(1).max(VERIFIED_TIMES_PER_PAGE),
+    }),
     { inAnyEpoch: true },
-  ).returns<{ readonly proofs: readonly PartitionProof[] }>(),
+  ).returns<{ readonly proofs: readonly PartitionVerification[] }>(),
   /** Tells a replica whether these partitions were found equal, as of `ageMs` before the call was sent. */
   verified: mutation(
     Partitions.extend({ isEqual: z.boolean(), ageMs: z.number().min(0), sentAtMs: z.number() }),

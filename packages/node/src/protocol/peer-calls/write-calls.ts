@@ -13,7 +13,7 @@ import {
 } from './shapes.ts';
 
 export const writeCalls = {
-  /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */
+  /** The highest counter of each partition, or NOT_IN_SYNC if this replica is not in sync on it. */
   heads: query(Partitions).returns<{
     readonly heads: number[];
   }>(),

@@ -28,7 +28,7 @@ import { counterSpan, type HealingRate } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PeerConnection } from '../../peers/peers.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import { framePages } from './frame-pages.ts';
 
 interface CorruptionRepairOptions extends CommonParts<'runtime' | 'log' | 'store' | 'peers'> {

@@ -21,7 +21,7 @@ import {
   watermarksOf,
 } from '../../protocol/fingerprint-check.ts';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
-import type { ProofReport } from '../../protocol/proof-messages.ts';
+import type { VerificationReport } from '../../protocol/verification-messages.ts';
 import type { ChangedPartitions } from './changed-partitions.ts';
 
 export interface DivergenceDetectorOptions
@@ -74,7 +74,7 @@ export class DivergenceDetector {
     return nowMs - Math.min(this.#unverified.oldestMs ?? nowMs, this.#incompleteSinceMs ?? nowMs);
   }
 
-  get matched(): ProofReport['matched'] {
+  get matched(): VerificationReport['matched'] {
     const matched = this.#matches.matched(this.#runtime.now());
     return matched && { ...matched, nodes: [...this.#comparable] };
   }

@@ -14,7 +14,7 @@
 
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Version } from '@mendlog/core';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import { abortablePeer } from '../copying/abortable-peer.ts';
 import { stoppedByOperator } from '../copying/interruption.ts';
 import type { RecordCopier } from '../copying/record-copier.ts';

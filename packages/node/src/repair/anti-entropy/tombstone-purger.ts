@@ -15,7 +15,7 @@ import {
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import type { PurgeAdoption } from './purge-adoption.ts';
 import { purgeDigest } from './purge-digest.ts';
 

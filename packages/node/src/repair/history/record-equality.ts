@@ -9,26 +9,31 @@ import type { HealingRecorder } from './healing-recorder.ts';
 interface EqualityParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly recovery: { readonly isInSync: boolean };
   readonly losses: { open(): readonly unknown[] };
-  readonly proofs: { has(partition: string): boolean; verifiedAtMs(partition: string): number | undefined };
+  readonly verifiedTimes: {
+    has(partition: string): boolean;
+    verifiedAtMs(partition: string): number | undefined;
+  };
 }
 
 export function recordEquality(
   recorder: HealingRecorder,
-  { store, peers, placement, recovery, losses, proofs }: EqualityParts,
+  { store, peers, placement, recovery, losses, verifiedTimes }: EqualityParts,
 ): void {
   // A recovering store does not yet know which partitions it shares.
   if (!recovery.isInSync) return;
-  const unproven = recorder.log.unproven().filter(([node]) => peers.isAlive(node));
+  const unverified = recorder.log.unverified().filter(([node]) => peers.isAlive(node));
   // Record nothing while a data loss is open: replicas that have lost the same records also compare as equal.
-  if (unproven.length === 0 || losses.open().length > 0) return;
-  const held = store.partitions().filter(({ partition, records }) => records > 0 || proofs.has(partition));
-  for (const [node, afterMs] of unproven) {
+  if (unverified.length === 0 || losses.open().length > 0) return;
+  const held = store
+    .partitions()
+    .filter(({ partition, records }) => records > 0 || verifiedTimes.has(partition));
+  for (const [node, afterMs] of unverified) {
     const shared = held.filter(({ partition }) => {
       const replicas = placement.replicaSet(partition);
       return replicas.length > 1 && replicas.includes(node) && replicas.includes(peers.self);
     });
     const equalMs = shared.reduce(
-      (oldest, { partition }) => Math.min(oldest, proofs.verifiedAtMs(partition) ?? 0),
+      (oldest, { partition }) => Math.min(oldest, verifiedTimes.verifiedAtMs(partition) ?? 0),
       recorder.nowMs,
     );
     if (Math.floor(equalMs) > afterMs)

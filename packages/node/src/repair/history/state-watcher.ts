@@ -19,7 +19,7 @@ const FOUNDING_MS = 3000;
 
 interface StateParts extends OutageParts {
   readonly deliveries: DeliveryCounter;
-  readonly recovery: OutageParts['recovery'] & { withoutVote(): { readonly partitions: number } | undefined };
+  readonly recovery: OutageParts['recovery'] & { status(): { readonly partitions: number } | undefined };
   readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexRepairs: number };
   readonly antiEntropy: { readonly isPaused: boolean };
   readonly losses: { open(): readonly NodeLoss[]; damaged(): readonly DamagedBlock[] };
@@ -90,7 +90,7 @@ export class StateWatcher {
     } as const;
     this.#recovery.isIncident ||=
       merkleRecords > this.#recovery.merkleRecords ||
-      (recorder.nowMs - seen.startMs > FOUNDING_MS && (recovery.withoutVote()?.partitions ?? 0) > 0);
+      (recorder.nowMs - seen.startMs > FOUNDING_MS && (recovery.status()?.partitions ?? 0) > 0);
     recorder.state(this.#recovery.isIncident, seen);
     if (!recovery.isInSync) return;
     recorder.state(false, seen);

@@ -15,7 +15,7 @@ import {
 } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import { branchesAt, type Gap, treeShape, versionsInGap } from '@mendlog/core/repair';
-import type { MerkleTreePair } from '../../protocol/proof-messages.ts';
+import type { MerkleTreePair } from '../../protocol/verification-messages.ts';
 import { gapsOf } from '../verification/find-gaps.ts';
 import { PartitionCheck } from '../verification/partition-check.ts';
 import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.ts';

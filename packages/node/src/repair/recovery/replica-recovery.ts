@@ -201,7 +201,7 @@ export class ReplicaRecovery {
   }
 
   /** This node's handshake request. `votes` means that it is in sync on all partitions. */
-  get greeting(): HandshakeRequest {
+  get handshake(): HandshakeRequest {
     return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
   }
 
@@ -253,7 +253,7 @@ export class ReplicaRecovery {
   }
 
   /** The progress of recovery; undefined if this node is in sync on all partitions. */
-  withoutVote(): RecoveryStatus | undefined {
+  status(): RecoveryStatus | undefined {
     if (this.#state.isInSync) return undefined;
     const { store, placement, peers } = this.#options;
     const known = new Set(store.partitions().map(({ partition }) => partition));

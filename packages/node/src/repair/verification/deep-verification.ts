@@ -2,7 +2,7 @@
 import { toMendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.ts';
+import type { ScanProgress, ScanRequest, Verification } from '../../protocol/verification-messages.ts';
 import type { DeepScans } from './local-scans.ts';
 import { partitionFilter } from './partition-filter.ts';
 import type { Verifier } from './verifier.ts';

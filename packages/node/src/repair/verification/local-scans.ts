@@ -15,7 +15,7 @@
 import { type CheckScope, type IntegrityStep, MendlogError, type Store } from '@mendlog/core';
 import { recordsIn } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.ts';
+import type { ScanProgress, ScanRequest } from '../../protocol/verification-messages.ts';
 import { partitionFilter } from './partition-filter.ts';
 
 interface ScanParts extends CommonParts<'self' | 'runtime'> {

@@ -2,7 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import type { ScanRequest } from '../../protocol/proof-messages.ts';
+import type { ScanRequest } from '../../protocol/verification-messages.ts';
 
 const PATTERNS_MAX = 1000;
 

@@ -24,7 +24,7 @@ import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PeerCalls } from '../../peers/peers.ts';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
-import type { ReplicaProblem } from '../../protocol/proof-messages.ts';
+import type { ReplicaProblem } from '../../protocol/verification-messages.ts';
 import { summariesOf } from '../anti-entropy/watermark-sync.ts';
 
 export type ReaderParts = CommonParts<'runtime' | 'log' | 'store' | 'peers'>;

@@ -6,16 +6,22 @@
 import { chunksOf, LIMITS, type Store } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.ts';
-import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.ts';
+import { VERIFIED_TIMES_PER_PAGE } from '../../protocol/peer-calls/repair-calls.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type {
+  PartitionVerification,
+  ReplicaProblem,
+  VerificationReport,
+} from '../../protocol/verification-messages.ts';
 import type { DivergenceDetector } from '../anti-entropy/divergence-detector.ts';
 import type { LossRecorder } from '../loss/loss-recorder.ts';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.ts';
 import { pastOrNever, type VerifiedTimes } from './verified-times.ts';
 
-export interface ProofExchangeParts extends ReaderParts, CommonParts<'diskMonitor' | 'placement' | 'clocks'> {
-  readonly proofs: VerifiedTimes;
+export interface ReportExchangeParts
+  extends ReaderParts,
+    CommonParts<'diskMonitor' | 'placement' | 'clocks'> {
+  readonly verifiedTimes: VerifiedTimes;
   readonly detector: DivergenceDetector | undefined;
   readonly scrubber: {
     readonly scrubbedAtMs: number | undefined;
@@ -36,15 +42,15 @@ interface Verified {
 /** With this many corrupt partitions, the whole node counts as corrupt. */
 const CORRUPT_MAX = 1000;
 
-export class ProofExchange {
-  readonly #parts: ProofExchangeParts;
+export class ReportExchange {
+  readonly #parts: ReportExchangeParts;
 
-  constructor(parts: ProofExchangeParts) {
+  constructor(parts: ReportExchangeParts) {
     this.#parts = parts;
   }
 
-  ownReport(): ProofReport {
-    const { peers, proofs, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
+  ownReport(): VerificationReport {
+    const { peers, verifiedTimes, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
     const losses = this.#parts.losses.recent();
     const corrupt = [
       ...new Set([
@@ -64,11 +70,13 @@ export class ProofExchange {
       corrupt: corrupt.slice(0, CORRUPT_MAX),
       ...(losses.length > 0 && { losses }),
       matched: detector?.matched,
-      scrubbedAtMs: store.supports.integrity ? (scrubber.scrubbedAtMs ?? proofs.lastScrubOn(peers.self)) : 0,
+      scrubbedAtMs: store.supports.integrity
+        ? (scrubber.scrubbedAtMs ?? verifiedTimes.lastScrubOn(peers.self))
+        : 0,
     };
   }
 
-  reports(readers: ReplicaReaders, nodes: Iterable<string>): Promise<Map<string, ProofReport>> {
+  reports(readers: ReplicaReaders, nodes: Iterable<string>): Promise<Map<string, VerificationReport>> {
     return readers.fromEach(nodes, async (node) => {
       const remote = readers.remote(node);
       return remote === undefined ? this.ownReport() : await remote.proofReport.query({});
@@ -77,16 +85,16 @@ export class ProofExchange {
 
   /** Updates this node's verified times with what the background comparisons and scrubs of all replicas have found. */
   async poll(): Promise<void> {
-    const { runtime, peers, proofs } = this.#parts;
-    proofs.refresh();
-    const nodes = [...proofs.nodes()].filter((node) => peers.isAlive(node));
+    const { runtime, peers, verifiedTimes } = this.#parts;
+    verifiedTimes.refresh();
+    const nodes = [...verifiedTimes.nodes()].filter((node) => peers.isAlive(node));
     const askedMs = runtime.now();
-    proofs.learn(await this.reports(new ReplicaReaders(this.#parts, LOCAL_CALLER), nodes), askedMs);
+    verifiedTimes.learn(await this.reports(new ReplicaReaders(this.#parts, LOCAL_CALLER), nodes), askedMs);
   }
 
   /** Tells the replicas what a verification has found. */
   async publish(readers: ReplicaReaders, { equalMs, equal, doubted }: Verified): Promise<void> {
-    const { runtime, clocks, peers, placement, proofs } = this.#parts;
+    const { runtime, clocks, peers, placement, verifiedTimes } = this.#parts;
     await readers.fromEach(peers.nodeIds, async (node) => {
       for (const names of [equal, doubted]) {
         const held = names.filter((name) => placement.oldReplicas(name).includes(node));
@@ -97,7 +105,7 @@ export class ProofExchange {
             ageMs: runtime.now() - equalMs,
             sentAtMs: clocks.commonMs() + clocks.reportsAheadMs(node),
           };
-          if (node === peers.self) proofs.verified(result);
+          if (node === peers.self) verifiedTimes.verified(result);
           else await readers.remote(node)?.verified.mutate(result);
         }
       }
@@ -108,7 +116,7 @@ export class ProofExchange {
   async collect(
     partition: string | undefined,
     caller: Caller,
-  ): Promise<{ proofs: PartitionProof[]; unreachable: string[] }> {
+  ): Promise<{ proofs: PartitionVerification[]; unreachable: string[] }> {
     const { clocks, peers, placement } = this.#parts;
     const readers = new ReplicaReaders(this.#parts, caller);
     const nodes = partition === undefined ? peers.nodeIds : placement.oldReplicas(partition);
@@ -132,15 +140,16 @@ export class ProofExchange {
     readers: ReplicaReaders,
     node: string,
     only: string | undefined,
-  ): Promise<PartitionProof[]> {
-    const found: PartitionProof[] = [];
+  ): Promise<PartitionVerification[]> {
+    const found: PartitionVerification[] = [];
     // Consecutive pages share one entry.
     for (let from = only ?? ''; ;) {
-      const request = { from, limit: only === undefined ? PROOFS_PER_PAGE : 1 };
+      const request = { from, limit: only === undefined ? VERIFIED_TIMES_PER_PAGE : 1 };
       const page =
-        (await readers.remote(node)?.proofs.query(request))?.proofs ?? this.#parts.proofs.page(request);
+        (await readers.remote(node)?.proofs.query(request))?.proofs ??
+        this.#parts.verifiedTimes.page(request);
       found.push(...page);
-      const last = page[PROOFS_PER_PAGE - 1]?.partition;
+      const last = page[VERIFIED_TIMES_PER_PAGE - 1]?.partition;
       if (last === undefined || last <= from) return found;
       from = last;
     }

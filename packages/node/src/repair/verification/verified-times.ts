@@ -16,10 +16,10 @@
  */
 import { type CatalogEntry, COMMON_TIME_TOLERANCE_MS } from '@mendlog/core/cluster';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { PartitionProof, ProofReport } from '../../protocol/proof-messages.ts';
+import type { PartitionVerification, VerificationReport } from '../../protocol/verification-messages.ts';
 import type { ChangedPartitions } from '../anti-entropy/changed-partitions.ts';
 
-export interface ProofCatalog {
+export interface VerificationCatalog {
   readonly digest: Uint8Array;
   exists(partition: string): boolean;
   existing(): CatalogEntry[];
@@ -28,7 +28,7 @@ export interface ProofCatalog {
 
 export interface VerifiedTimesParts
   extends CommonParts<'self' | 'runtime' | 'store' | 'placement' | 'clocks'> {
-  readonly catalog: ProofCatalog;
+  readonly catalog: VerificationCatalog;
   readonly changedPartitions: ChangedPartitions;
   readonly view: { readonly epoch: number };
 }
@@ -49,7 +49,7 @@ interface Entry extends SavedEntry {
   isConfirmed?: boolean;
 }
 
-export interface SavedProofs {
+export interface SavedVerifiedTimes {
   readonly partitions: readonly SavedEntry[];
   /** The time of each node's last scrub. */
   readonly scrubs: readonly (readonly [string, number])[];
@@ -98,7 +98,7 @@ export class VerifiedTimes {
     this.#latestMs = Number.POSITIVE_INFINITY;
   }
 
-  get saved(): SavedProofs {
+  get saved(): SavedVerifiedTimes {
     const partitions = [...this.#entries.values()].map(
       ({ clearSinceMs: _, isConfirmed: __, ...saved }) => saved,
     );
@@ -106,7 +106,7 @@ export class VerifiedTimes {
     return { partitions, scrubs: [...this.#scrubs].filter(([node]) => nodes.has(node)) };
   }
 
-  restore({ partitions, scrubs }: SavedProofs): void {
+  restore({ partitions, scrubs }: SavedVerifiedTimes): void {
     this.#replaceEntries(new Map(partitions.map((entry) => [entry.partition, { ...entry }])));
     this.#scrubs = new Map(scrubs);
     this.#madeFor = '';
@@ -172,7 +172,7 @@ export class VerifiedTimes {
   }
 
   /** A page of the partitions' verification results, in name order. */
-  page({ from, limit }: { readonly from: string; readonly limit: number }): PartitionProof[] {
+  page({ from, limit }: { readonly from: string; readonly limit: number }): PartitionVerification[] {
     this.refresh();
     const nowMs = this.#parts.clocks.commonMs();
     return [...this.#entries.values()]
@@ -203,7 +203,7 @@ export class VerifiedTimes {
   }
 
   /** Takes the reports of the nodes that responded to a request at the monotonic time `askedMs`. */
-  learn(reports: ReadonlyMap<string, ProofReport>, askedMs: number): void {
+  learn(reports: ReadonlyMap<string, VerificationReport>, askedMs: number): void {
     const { runtime, clocks } = this.#parts;
     const [nowMs, commonMs] = [runtime.now(), clocks.commonMs()];
     this.#latestMs = Math.max(this.#latestMs, commonMs);

@@ -5,20 +5,20 @@ import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { Loss } from '../../protocol/loss-messages.ts';
-import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.ts';
+import type { ReplicaProblem, Verification } from '../../protocol/verification-messages.ts';
 import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.ts';
 import { type Effort, findGaps, summariesFor } from './find-gaps.ts';
 import { OutdatedRecords } from './outdated-records.ts';
 import { PartitionCheck } from './partition-check.ts';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.ts';
-import type { ProofExchange } from './report-exchange.ts';
-import type { ProofCatalog } from './verified-times.ts';
+import type { ReportExchange } from './report-exchange.ts';
+import type { VerificationCatalog } from './verified-times.ts';
 
 export interface VerifierParts
   extends ReaderParts,
     CommonParts<'metrics' | 'placement' | 'clocks' | 'writeTimeoutMs'> {
-  readonly catalog: ProofCatalog;
-  readonly proofExchange: ProofExchange;
+  readonly catalog: VerificationCatalog;
+  readonly reportExchange: ReportExchange;
 }
 
 export interface Selection {
@@ -121,7 +121,7 @@ export class Verifier {
     caller: Caller,
     epoch: number,
   ): Promise<Verification> {
-    const { runtime, clocks, peers, proofExchange } = this.#parts;
+    const { runtime, clocks, peers, reportExchange } = this.#parts;
     const [startedMs, startedAt] = [runtime.now(), new Date(clocks.commonMs()).toISOString()];
     const readers = new ReplicaReaders(this.#parts, caller);
     const nodeIds = this.nodesOf(selection);
@@ -133,7 +133,7 @@ export class Verifier {
       const problem = problemOf(node);
       return problem === undefined ? [] : { node, problem };
     });
-    await proofExchange.publish(readers, {
+    await reportExchange.publish(readers, {
       equalMs,
       equal,
       doubted: findings.map((one) => one.partitionId),
@@ -169,10 +169,10 @@ export class Verifier {
   }
 
   async #pass(readers: ReplicaReaders, selection: Selection): Promise<Pass> {
-    const { catalog, proofExchange, writeTimeoutMs } = this.#parts;
+    const { catalog, reportExchange, writeTimeoutMs } = this.#parts;
     const [checks, reports] = await Promise.all([
       this.#checksOf(readers, selection),
-      proofExchange.reports(readers, this.nodesOf(selection)),
+      reportExchange.reports(readers, this.nodesOf(selection)),
     ]);
     const corrupt = new Map([...reports].map(([node, report]) => [node, new Set(report.corrupt)]));
     const problemOf = (node: string) =>

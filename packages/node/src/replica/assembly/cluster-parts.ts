@@ -15,7 +15,7 @@ import { MembershipView } from '../../peers/membership-view.ts';
 import { newestRecordMs } from '../../peers/newest-record.ts';
 import { PeerAdmission } from '../../peers/peer-admission.ts';
 import { type PeerCalls, Peers } from '../../peers/peers.ts';
-import { Placement } from '../../peers/placement.ts';
+import { Placement } from '../../peers/replica-set-cache.ts';
 import type { LevelOf } from '../../protocol/record-service.ts';
 import { ForegroundLoad } from '../../quorum/foreground-load.ts';
 import { PartitionSurvey } from '../../quorum/partition-survey.ts';
@@ -59,7 +59,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   // @mutation incarnation-kept
   const incarnation = originFromBits(runtime.randomBytes(8).readBigUInt64BE());
   const load = new ForegroundLoad();
-  const isInSync = (): boolean => recovery.greeting.votes;
+  const isInSync = (): boolean => recovery.isInSync;
   const view = new MembershipView({
     ...context,
     replicationFactor: layout.replicationFactor,
@@ -86,14 +86,14 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     suspectAfterMs: context.settings.suspectAfterMs,
     deadAfterMs: context.settings.deadAfterMs,
     view,
-    greeting: (nodeId) => ({
+    handshake: (nodeId) => ({
       node: self,
       process: incarnation,
       at: context.address,
       release: RELEASE,
       secretCheck,
       layout,
-      ...recovery.greeting,
+      ...recovery.handshake,
       ...lineageChecks.fieldsFor(nodeId),
     }),
     admit: (heartbeat) => lineageChecks.onResponse(heartbeat),

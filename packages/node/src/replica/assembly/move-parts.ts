@@ -45,7 +45,7 @@ export function startMoveParts(
 ): MoveParts {
   const { runtime, log, self, seeds, store, view, peers, catalog, recovery } = parts;
   const { storedMembership, foundingZones } = parts;
-  const isInSync = (): boolean => recovery.greeting.votes;
+  const isInSync = (): boolean => recovery.isInSync;
   let isClosed = false;
   const waiting = new WaitingNodes(runtime);
   const proposer = new EpochProposer(parts);

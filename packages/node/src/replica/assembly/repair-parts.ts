@@ -20,9 +20,9 @@ import { followPeerLosses } from '../../repair/loss/follow-peer-losses.ts';
 import { LossRecorder } from '../../repair/loss/loss-recorder.ts';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.ts';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.ts';
-import { Scrubber } from '../../repair/scrub-pacer.ts';
+import { Scrubber } from '../../repair/scrubber.ts';
 import { DeepScans } from '../../repair/verification/local-scans.ts';
-import { ProofExchange } from '../../repair/verification/report-exchange.ts';
+import { ReportExchange } from '../../repair/verification/report-exchange.ts';
 import { VerifiedTimes } from '../../repair/verification/verified-times.ts';
 import { Verifier } from '../../repair/verification/verifier.ts';
 import type { ClusterParts } from './cluster-parts.ts';
@@ -46,8 +46,8 @@ export interface RepairParts {
   readonly repairPause: RepairPause;
   readonly hints: HintedHandoff;
   readonly scrubber: Scrubber;
-  readonly proofs: VerifiedTimes;
-  readonly proofExchange: ProofExchange;
+  readonly verifiedTimes: VerifiedTimes;
+  readonly reportExchange: ReportExchange;
   readonly verifier: Verifier;
   readonly trees: MerkleTrees;
   readonly merkle: MerkleService;
@@ -110,7 +110,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       ...parts,
       fingerprints,
       changedPartitions,
-      status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
+      status: () => ({ votes: recovery.isInSync, hintsFor: hints.targets, hasFingerprints: true }),
       // In the joint phase of a membership change, new replicas are expected to differ, and copy records by themselves.
       isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
       repair(partition, differing) {
@@ -126,9 +126,9 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     ended: (outcome) => metrics.purgeEnded(outcome),
   });
   const scrubber = new Scrubber({ ...parts, ...settings.scrub, store: integrity });
-  const proofs = new VerifiedTimes({ ...parts, changedPartitions });
-  const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber, losses });
-  const verifier = new Verifier({ ...parts, proofExchange });
+  const verifiedTimes = new VerifiedTimes({ ...parts, changedPartitions });
+  const reportExchange = new ReportExchange({ ...parts, verifiedTimes, detector, scrubber, losses });
+  const verifier = new Verifier({ ...parts, reportExchange });
   const trees = new MerkleTrees({ ...parts, options: settings.merkle });
   const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
@@ -154,8 +154,8 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     repairPause: new RepairPause({ ...parts, antiEntropy }),
     hints,
     scrubber,
-    proofs,
-    proofExchange,
+    verifiedTimes,
+    reportExchange,
     verifier,
     trees,
     merkle,

@@ -1,7 +1,7 @@
 /** The third stage of a replica's startup: the components that coordinate reads, writes and partition changes. */
 
 import { MendlogError } from '@mendlog/core';
-import { NO_VOTE } from '@mendlog/core/quorum';
+import { NOT_IN_SYNC } from '@mendlog/core/quorum';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { CatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
@@ -90,7 +90,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     ...parts,
     entries,
     guard: serial,
-    reportHead: (partition) => quorumWrites.coordinator.reportHeads([partition])[0] ?? NO_VOTE,
+    reportHead: (partition) => quorumWrites.coordinator.reportHeads([partition])[0] ?? NOT_IN_SYNC,
   });
   const dropListeners: DropListener[] = [];
   const beforeForgetting: DropListener = async (partitions) => {

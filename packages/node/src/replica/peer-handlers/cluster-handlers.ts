@@ -28,7 +28,7 @@ export function membershipHandlers(replica: Replica): Handlers<typeof membership
     },
     async barrier() {
       await storedMembership.barrier().catch(withNodeId);
-      if (recovery.greeting.votes) return store.storeId;
+      if (recovery.isInSync) return store.storeId;
       throw new MendlogError('NO_VOTE', `${nodeId} is still recovering`);
     },
     arrivals: ({ partition, after }) => arrivalsOf(store, partition, after),

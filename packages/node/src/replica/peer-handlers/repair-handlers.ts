@@ -75,10 +75,10 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
       await catalog.writes.settled();
       return fingerprintResponse(store, fingerprints, request);
     },
-    proofReport: () => replica.proofExchange.ownReport(),
+    proofReport: () => replica.reportExchange.ownReport(),
     scanBytes: (request) => replica.deepScans.advance(request),
-    proofs: (page) => ({ proofs: replica.proofs.page(page) }),
-    verified: (result) => replica.proofs.verified(result),
+    proofs: (page) => ({ proofs: replica.verifiedTimes.page(page) }),
+    verified: (result) => replica.verifiedTimes.verified(result),
     placeholders: ({ partition, versions }) => ({
       placeholders: store.integrity.placeholders(partition, versions),
     }),

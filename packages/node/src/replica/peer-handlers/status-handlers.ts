@@ -74,7 +74,7 @@ export function statusHandlers(
       if (request !== undefined) lineageChecks.onRequest(request);
       const response =
         request === undefined
-          ? { ...recovery.greeting, knows: 'another' as const }
+          ? { ...recovery.handshake, knows: 'another' as const }
           : recovery.onHandshakeRequest(request.node, request);
       const lossDigest = replica.losses.digest();
       return {

@@ -17,7 +17,7 @@ import { hasReached, type TailEnd, type TailEndQuery } from '@mendlog/transport/
 import type { Clocks } from '../../peers/clocks.ts';
 import { isMajorityAlive } from '../../peers/live-majority.ts';
 import type { Peers } from '../../peers/peers.ts';
-import type { Placement } from '../../peers/placement.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
 import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.ts';
 import { tailNodesOf } from './tail-nodes.ts';

@@ -13,7 +13,7 @@ import { INCIDENTS_MAX } from '../healing/history-shapes.ts';
 import type { healing } from '../healing/procedures.ts';
 import type { relay } from '../relay/procedures.ts';
 import { authorizedPartitions } from './authorized-partitions.ts';
-import { authorizedProof } from './authorized-proof.ts';
+import { authorizedVerification } from './authorized-verification.ts';
 import { whileCallerServed } from './end-with-token.ts';
 import { fullName } from './tenant-names.ts';
 
@@ -36,7 +36,7 @@ export function replicaForToken(
     batches: batchHandlers(allowed),
     healing: { history: authorizedHistory(identity, handlers.healing.history) },
     partitions: authorizedPartitions(identity, handlers.partitions),
-    proof: authorizedProof(identity, handlers.proof),
+    proof: authorizedVerification(identity, handlers.proof),
     cluster: {
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {

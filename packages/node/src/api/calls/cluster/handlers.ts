@@ -8,7 +8,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../../common/held-partitions.ts';
 import type { Peers } from '../../../peers/peers.ts';
-import type { Placement } from '../../../peers/placement.ts';
+import type { Placement } from '../../../peers/replica-set-cache.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { NodeActivity } from '../../../protocol/node-status.ts';
 import type { ClusterAccess } from '../../access/access-mode.ts';

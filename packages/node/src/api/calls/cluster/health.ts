@@ -5,7 +5,7 @@ import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.ts';
 import type { Peers } from '../../../peers/peers.ts';
-import type { Placement } from '../../../peers/placement.ts';
+import type { Placement } from '../../../peers/replica-set-cache.ts';
 import type { NodeTotals } from '../../../protocol/node-status.ts';
 import { unacknowledgedLosses } from '../../../repair/loss/merge-losses.ts';
 import { failingTasksIn } from './failing-tasks.ts';

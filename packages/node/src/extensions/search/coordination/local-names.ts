@@ -18,6 +18,6 @@ export function localNames({ store, catalog, recovery }: LocalNameSources, wildc
   );
   return {
     names: names.slice(0, LIMITS.searchPartitionsMax + 1),
-    isInSync: recovery.greeting.votes === true,
+    isInSync: recovery.isInSync,
   };
 }

@@ -5,14 +5,14 @@
 
 import type { Client } from '@mendlog/client';
 import type { Cluster } from '../cluster/cluster.ts';
-import { ProofMonitor } from '../invariants/proof-monitor.ts';
+import { VerificationMonitor } from '../invariants/verification-monitor.ts';
 import type { Random } from '../world/random.ts';
 import { attempt } from './attempt.ts';
 import type { Workload, WorkloadContext } from './workload.ts';
 
 const CHECK_MS = 200;
 
-export class ProofWorkload implements Workload {
+export class VerificationWorkload implements Workload {
   readonly #cluster: Cluster;
   readonly #client: Client;
   readonly #verifies: boolean;
@@ -25,7 +25,7 @@ export class ProofWorkload implements Workload {
     this.#client = cluster.connect('proof operator');
     this.#verifies = this.#random.chance(0.5);
     void this.#watch(
-      cluster.scenario.partitions.map((name) => new ProofMonitor(cluster, monitors.ledger, name)),
+      cluster.scenario.partitions.map((name) => new VerificationMonitor(cluster, monitors.ledger, name)),
     );
   }
 
@@ -47,7 +47,7 @@ export class ProofWorkload implements Workload {
     return this.#client.close();
   }
 
-  async #watch(monitors: readonly ProofMonitor[]): Promise<void> {
+  async #watch(monitors: readonly VerificationMonitor[]): Promise<void> {
     while (!this.#isClosed) {
       await this.#cluster.world.scheduler.sleep(CHECK_MS);
       for (const monitor of monitors) monitor.check();
@@ -60,8 +60,8 @@ export class ProofWorkload implements Workload {
       for (const { id, node, disk } of this.#cluster.replicasOf(partition)) {
         if (node === undefined) return `${id} is down`;
         if (!disk.contents.partitions.get(partition)?.records.size) continue;
-        const { clocks, proofs } = node.replica;
-        const ageMs = clocks.commonMs() - (proofs.verifiedAtMs(partition) ?? 0);
+        const { clocks, verifiedTimes } = node.replica;
+        const ageMs = clocks.commonMs() - (verifiedTimes.verifiedAtMs(partition) ?? 0);
         if (ageMs > world.scheduler.nowMs - sinceMs) return `${id} has not verified ${partition} again`;
       }
     return undefined;

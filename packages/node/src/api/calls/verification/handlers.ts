@@ -16,8 +16,8 @@ import { statusPage } from './status-page.ts';
 
 const FORWARD_TIMEOUT_MS = 120_000;
 
-export function proofOnNode(replica: Replica<ReplicaCalls>): Handlers<typeof proof> {
-  const { runtime, log, kernel, store, peers, placement, catalog, verifier, proofExchange } = replica;
+export function verificationOnNode(replica: Replica<ReplicaCalls>): Handlers<typeof proof> {
+  const { runtime, log, kernel, store, peers, placement, catalog, verifier, reportExchange } = replica;
   const replicasOf = (partition: string) => placement.oldReplicas(partition);
   const exists = (partition: string) => catalog.exists(partition);
   const bytesOn = async (node: string, partition: string): Promise<number> => {
@@ -45,7 +45,7 @@ export function proofOnNode(replica: Replica<ReplicaCalls>): Handlers<typeof pro
       if (page.order !== 'name' && page.cursor !== undefined)
         throw new MendlogError('BAD_REQUEST', 'a cursor needs the order "name"');
       const includes = partitionFilter({ within });
-      const { proofs: all, unreachable } = await proofExchange.collect(partitionId, caller);
+      const { proofs: all, unreachable } = await reportExchange.collect(partitionId, caller);
       const proofs = all.filter(({ partition }) => includes(partition) && !isInternalPartition(partition));
       if (partitionId !== undefined && proofs.length + unreachable.length === 0)
         throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
@@ -72,7 +72,7 @@ export function proofOnNode(replica: Replica<ReplicaCalls>): Handlers<typeof pro
   };
 }
 
-export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
+export function verificationOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
   const calls = (): ReplicaCalls['proof'] => {
     const able = peers.nodeIds.filter((node) => peers.isAlive(node));

@@ -1,11 +1,11 @@
 /** Calls that show whether replicas are equal. Each covers the whole cluster, and repairs nothing. */
 import { z } from 'zod';
+import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.ts';
 import {
   MerkleTreePairShape,
   ProofStatusShape,
   VerificationShape,
-} from '../../../protocol/proof-messages.ts';
-import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.ts';
+} from '../../../protocol/verification-messages.ts';
 import { query } from '../json-call.ts';
 
 /** Returns a schema for an integer in a range. It also accepts decimal digits as text, as in a query string. */

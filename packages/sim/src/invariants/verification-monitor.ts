@@ -12,7 +12,7 @@ import type { RecordLedger } from './record-ledger.ts';
  */
 const TOLERANCE_MS = 2000;
 
-export class ProofMonitor {
+export class VerificationMonitor {
   readonly #cluster: Cluster;
   readonly #ledger: RecordLedger;
   readonly #partition: string;
@@ -34,7 +34,7 @@ export class ProofMonitor {
     this.#gaps = new Map(this.#openGaps().map((gap) => [gap, this.#gaps.get(gap) ?? nowMs]));
     const [oldest] = [...this.#gaps].sort(([, a], [, b]) => a - b);
     for (const { id, node } of machines) {
-      const claim = node?.replica.proofs.verifiedAtMs(partition);
+      const claim = node?.replica.verifiedTimes.verifiedAtMs(partition);
       if (node === undefined || claim === undefined) continue;
       if (claim > (this.#claims.get(id) ?? 0)) world.count('verified time advanced');
       this.#claims.set(id, claim);

@@ -7,7 +7,7 @@ import type { NodePool } from '../connections/node-pool.ts';
 import type { ChangeOptions } from './partition-options.ts';
 import { readAny } from './read-any.ts';
 
-interface ProofSelection extends ChangeOptions {
+interface VerificationSelection extends ChangeOptions {
   /** Restricts the call to this partition. Defaults to all partitions. */
   readonly partition?: string | undefined;
   /**
@@ -17,7 +17,7 @@ interface ProofSelection extends ChangeOptions {
 }
 
 /** Selects what `client.cluster.verify()` compares. */
-export interface VerifyOptions extends ProofSelection {
+export interface VerifyOptions extends VerificationSelection {
   /**
    * Before comparing, reads and checks the stored bytes on every replica, and replaces corrupt records. Needs the
    * permission `operate`.
@@ -30,7 +30,7 @@ export interface VerifyOptions extends ProofSelection {
 }
 
 /** Selects a page of `client.cluster.proof()`. */
-export interface ProofOptions extends ProofSelection {
+export interface ProofOptions extends VerificationSelection {
   /**
    * Sorts the partitions by `name` (default), or by `oldest`: those without a current verification first, then by the
    * time of the last one. Only `name` supports paging with `cursor`.
@@ -50,14 +50,14 @@ export async function verifyReplicas(pool: NodePool, options: VerifyOptions): Pr
   const { partition: partitionId, limit, deep, bytesPerSecondMax, onProgress, signal } = options;
   for (let cursor: string | undefined; ;) {
     const input = { partitionId, limit, bytesPerSecondMax, ...(deep && { deep, cursor, waitMs: 0 }) };
-    const result = await callProof(pool, ({ verify }, how) => verify.query(input, how), signal);
+    const result = await callVerification(pool, ({ verify }, how) => verify.query(input, how), signal);
     if (result.deep !== undefined) onProgress?.(result.deep);
     if (result.next === undefined) return result;
     cursor = result.next;
   }
 }
 
-export function callProof<Result>(
+export function callVerification<Result>(
   pool: NodePool,
   send: (proof: NodeCalls['proof'], options: ChangeOptions & { timeoutMs: number }) => Promise<Result>,
   signal: AbortSignal | undefined,

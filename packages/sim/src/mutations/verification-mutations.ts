@@ -1,7 +1,7 @@
 /** Planted bugs that make the healing history or the verified times untrue. */
 import type { Mutation } from './mutation.ts';
 
-export const PROOF_MUTATIONS: readonly Mutation[] = [
+export const VERIFICATION_MUTATIONS: readonly Mutation[] = [
   {
     name: 'duplicates-count-as-delivered',
     breaks: 'the history counts records that the replica already had',

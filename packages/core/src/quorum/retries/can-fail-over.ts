@@ -1,5 +1,5 @@
 /** Decides which calls stop waiting for a node that turns slow or unresponsive, and are repeated on another. */
-import { frameAppendKeyAt } from '../record/record.ts';
+import { frameAppendKeyAt } from '../../record/record.ts';
 
 /**
  * Whether an RPC, named by its path, can be abandoned. A write must also be repeatable.

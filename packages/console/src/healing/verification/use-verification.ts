@@ -22,7 +22,7 @@ function troubleOf({ status, nodes, losses = [] }: Health): string {
   return status === 'UP' ? '' : JSON.stringify([...unfit, ...losses].map(({ id }) => id));
 }
 
-export function useProof(health: Health) {
+export function useVerification(health: Health) {
   const order = useRef<'name' | 'oldest'>('name');
   const [everyMs, setEveryMs] = useState(2000);
   const { value: status, ...poll } = useLive(async () => {

@@ -9,7 +9,7 @@ import { Counter, NodeId, PartitionId, Unreachable, VersionText } from './schema
 const Problem = z.enum(['down', 'unresponsive', 'disk stalled', 'recovering', 'corrupt', 'too busy']);
 export type ReplicaProblem = z.infer<typeof Problem>;
 
-export interface ProofReport {
+export interface VerificationReport {
   /** A problem that keeps all of the node's partitions from being verified, if there is one. */
   readonly problem: ReplicaProblem | undefined;
   /** The partitions with corrupt or lost records, or with blocks in a damaged file that are not checked yet. */
@@ -55,7 +55,7 @@ export interface ScanProgress extends DeepProgress {
 }
 
 /** When one replica of a partition was last verified and scrubbed. A time of 0 means never. */
-export interface PartitionProof {
+export interface PartitionVerification {
   readonly partition: string;
   readonly verifiedAtMs: number;
   readonly scrubbedAtMs: number;

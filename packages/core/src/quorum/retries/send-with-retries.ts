@@ -1,6 +1,6 @@
-/** The loop around the retry rule (append-retry-rule.ts), for writers that keep no state of their own between sends. */
+/** The loop around the retry rule (write-retry-rule.ts), for writers that keep no state of their own between sends. */
 import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
-import { type AppendBudget, type AppendSend, decideRetry, FIRST_SEND } from './append-retry-rule.ts';
+import { type AppendBudget, type AppendSend, decideRetry, FIRST_SEND } from './write-retry-rule.ts';
 
 export interface RetryPolicy {
   /** Returns the retry budget. Called after each failed send. */

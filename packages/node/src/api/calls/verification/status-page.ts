@@ -1,8 +1,8 @@
 /** Merges the replicas' reports of when each partition was last verified and scrubbed into one page of results. */
-import type { PartitionProof, ProofStatus } from '../../../protocol/proof-messages.ts';
+import type { PartitionVerification, ProofStatus } from '../../../protocol/verification-messages.ts';
 
 interface Collected {
-  readonly proofs: readonly PartitionProof[];
+  readonly proofs: readonly PartitionVerification[];
   readonly unreachable: string[];
   readonly replicasOf: (partition: string) => readonly string[];
 }
@@ -45,8 +45,8 @@ export function statusPage(collected: Collected, { order, limit, cursor = '' }: 
  * Merges the replicas' reports into one per partition. It takes the latest verification time, because a verification by
  * any replica covers all of them, and the earliest scrub time, because each replica scrubs only its own copy.
  */
-function merged({ proofs, unreachable, replicasOf }: Collected): PartitionProof[] {
-  const byName = new Map<string, PartitionProof>();
+function merged({ proofs, unreachable, replicasOf }: Collected): PartitionVerification[] {
+  const byName = new Map<string, PartitionVerification>();
   for (const one of proofs) {
     const { partition } = one;
     const other = byName.get(partition) ?? one;

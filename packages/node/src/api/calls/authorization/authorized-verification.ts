@@ -7,14 +7,17 @@ import { allowsCluster, covers, PARTITION_OPERATIONS } from '@mendlog/core/clust
 import type { TokenHandlers } from '../../../protocol/handler-types.ts';
 import { expectAllowed, forbidden, type Identity } from '../../../protocol/identity.ts';
 import { lossWithin } from '../../../repair/loss/merge-losses.ts';
-import type { proof } from '../proof/procedures.ts';
+import type { proof } from '../verification/procedures.ts';
 import { fullName, withoutPrefix } from './tenant-names.ts';
 
-type ProofHandlers = TokenHandlers<typeof proof>;
+type VerificationHandlers = TokenHandlers<typeof proof>;
 
-export function authorizedProof(identity: Identity, given: ProofHandlers): ProofHandlers {
+export function authorizedVerification(
+  identity: Identity,
+  given: VerificationHandlers,
+): VerificationHandlers {
   const { grants, prefix } = identity;
-  const handlers: ProofHandlers = {
+  const handlers: VerificationHandlers = {
     ...given,
     verify(input, caller) {
       // A deep verification reads every stored byte, which is a load on the whole cluster.

@@ -6,14 +6,19 @@ import { type Loss, lossIn } from '../../losses.ts';
 import { Card, FailureNote, LastTime } from '../../parts/basics.tsx';
 import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
 
-interface ProofTableProps {
+interface VerificationTableProps {
   readonly status: ProofStatus;
   readonly findings: Verification['partitions'];
   readonly losses: readonly Loss[];
   readonly compare: (partitionId: string) => void;
 }
 
-export function ProofTable({ status: { partitions, total }, findings, losses, compare }: ProofTableProps) {
+export function VerificationTable({
+  status: { partitions, total },
+  findings,
+  losses,
+  compare,
+}: VerificationTableProps) {
   const rows = partitions.toSorted((a, b) => (a.partitionId < b.partitionId ? -1 : 1));
   return (
     <Card title="Verification">
@@ -77,7 +82,13 @@ export function ProofTable({ status: { partitions, total }, findings, losses, co
 }
 
 /** Shows on a partition's page when it was last verified and scrubbed. */
-export function PartitionProof({ partitionId, loss }: { partitionId: string; loss: string | undefined }) {
+export function PartitionVerification({
+  partitionId,
+  loss,
+}: {
+  partitionId: string;
+  loss: string | undefined;
+}) {
   const { value, failure } = useLive(() => api().proof.status.query({ partitionId }), 5000, partitionId);
   const [proof] = value?.partitions ?? [];
   if (loss !== undefined)

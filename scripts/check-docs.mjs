@@ -70,9 +70,11 @@ function compile(folder) {
     extends: '../../tsconfig.base.json',
     compilerOptions: {
       composite: false,
-      declaration: false,
-      declarationMap: false,
+      emitDeclarationOnly: false,
+      rewriteRelativeImportExtensions: true,
+      rootDir: '.',
       outDir: 'out',
+      tsBuildInfoFile: null,
       types: ['node'],
     },
     include: ['*.ts'],

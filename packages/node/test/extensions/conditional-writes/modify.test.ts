@@ -125,10 +125,7 @@ test('modify: the cluster keeps one record for each concurrent call, however man
 
 test('modify: an owner carries keys for a bounded time and size, and remembers a bounded number', async () => {
   const [readUsedKey, putUsedKey] = [vi.fn(async () => undefined), vi.fn(async () => {})];
-  const used = new UsedKeys(
-    { read: readUsedKey, put: putUsedKey, hasSlots: true },
-    { counter: 1, origin: 'a' },
-  );
+  const used = new UsedKeys({ read: readUsedKey, put: putUsedKey }, { counter: 1, origin: 'a' });
   const useOf = (i: number) => ({
     name: `key${i}`,
     hash: '',

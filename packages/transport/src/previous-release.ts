@@ -44,8 +44,7 @@ export async function callUpgraded<Server, Result>(
     try {
       return await send(server);
     } catch (thrown) {
-      if (!(thrown instanceof MendlogError && /^unknown (query|mutation) /.test(thrown.message)))
-        throw thrown;
+      unlessUnknownCall(thrown);
       tried.push(server);
     }
   }

@@ -22,7 +22,7 @@ const FORM_TYPE = 'application/x-www-form-urlencoded';
 const BUILD_INFO = { status: 'success', data: { version: 'v1.54.0-mendlog' } };
 
 /** Each route resolves to its JSON response, or has sent a response of its own. */
-const ROUTES = new Map<string, (request: LogsqlRequest) => Promise<unknown>>([
+const LOGSQL_ROUTES = new Map<string, (request: LogsqlRequest) => Promise<unknown>>([
   ['query', sendRows],
   ['tail', sendTail],
   ['hits', hits],
@@ -34,6 +34,13 @@ const ROUTES = new Map<string, (request: LogsqlRequest) => Promise<unknown>>([
   ['stream_field_names', streamFieldNames],
   ['stream_field_values', streamFieldValues],
 ]);
+
+/** All routes that take parameters, by their paths below `/select/`. */
+const ROUTES = new Map<string, (exchange: Exchange, parameters: Parameters) => Promise<unknown>>([
+  ['console/tail', sendArrivals],
+]);
+for (const [name, route] of LOGSQL_ROUTES)
+  ROUTES.set(`logsql/${name}`, (exchange, parameters) => route(new LogsqlRequest(exchange, parameters)));
 
 /** The clients show the body of an error as it is. */
 const sendError: SendError = (response, { code, message }) => {
@@ -50,18 +57,16 @@ export const LOGSQL_API: Subtree = {
       await admitRequest(context, 'search.rows', search.rows.declared);
       const path = segments.join('/');
       if (path === 'buildinfo') return sendJson(response, 200, BUILD_INFO);
-      if (path === 'console/tail')
-        return await sendArrivals(exchange, new Parameters([...(await formOf(exchange))], Date.now()));
-      const route = ROUTES.get(path.replace(/^logsql\//, ''));
+      const route = ROUTES.get(path);
       if (route === undefined || segments.length !== 2)
         throw new MendlogError(
           'NOT_FOUND',
-          `/select/${path} is not supported; /select/logsql/ has ${[...ROUTES.keys()].join(', ')}`,
+          `/select/${path} is not supported; /select/logsql/ has ${[...LOGSQL_ROUTES.keys()].join(', ')}`,
         );
       if (method !== 'GET' && method !== 'POST') throw methodNotAllowed(`/select/${path}`, ['GET', 'POST']);
       expectNoTenant(request);
       const parameters = new Parameters([...(await formOf(exchange)), ...query], Date.now());
-      const result = await route(new LogsqlRequest(exchange, parameters));
+      const result = await route(exchange, parameters);
       if (result !== undefined) sendJson(response, 200, result);
     } catch (thrown) {
       if (!response.headersSent) return refuse(request, response, thrown, sendError);

@@ -92,9 +92,9 @@ const SCAN_THREAD = '^packages/node/src/extensions/search/scan-thread';
 
 /** The modules of the replica that extensions may import: helpers, as opposed to its running parts. */
 const EXTENSION_LIBRARY = [
-  '/peers/choose-coordinator\\.ts$',
+  '/peers/coordinator-of-partition\\.ts$',
   '/repair/(loss/merge-losses|verification/replica-readers)\\.ts$',
-  '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes)\\.ts$',
+  '/quorum/(group-writer|hedged-calls|compare-and-set-register|request-coalescer|reroute-when-draining|route-writes)\\.ts$',
 ];
 
 const words = {
@@ -219,7 +219,7 @@ module.exports = {
       to: {
         path: [
           '^(fs|net|tls|http|https|os|child_process|worker_threads|timers)(/|$)',
-          '/(lmdb|ws|threads)/|/(system-runtime|websocket|adapter)\\.',
+          '/(lmdb|ws|threads)/|/(system-runtime|websocket|serve-websocket-upgrades)\\.',
           '^packages/storage/(?!src/formats/)',
           SCAN_THREAD,
         ],

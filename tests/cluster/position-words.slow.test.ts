@@ -10,8 +10,8 @@ import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { PartitionAdmin } from '../../packages/client/src/admin/partition-admin.ts';
 import { ConsumerAdmin } from '../../packages/client/src/consumers/consumer-admin.ts';
-import { ConsumerRegistry } from '../../packages/node/src/extensions/consumers/consumer-registry.ts';
 import { ConsumerStore } from '../../packages/node/src/extensions/consumers/consumer-store.ts';
+import { ConsumerRegistry } from '../../packages/node/src/extensions/consumers/serve-leases-and-commits.ts';
 
 const releases = {
   current: undefined,

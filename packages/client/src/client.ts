@@ -36,7 +36,7 @@ import {
 import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.ts';
 import { ConditionalWrites } from './conditions/conditional-writes.ts';
 import type { CircuitEvent } from './connections/circuit-breaker.ts';
-import { type LocalNode, NodePool } from './connections/node-pool.ts';
+import { type LocalNode, NodePool } from './connections/pick-and-pool-nodes.ts';
 import { ConsumerAdmin } from './consumers/consumer-admin.ts';
 import { ConsumerGroup } from './consumers/consumer-group.ts';
 import { type ConsumePatternOptions, GROUP_OPTION_NAMES, groupSettings } from './consumers/group-options.ts';
@@ -54,9 +54,9 @@ import { type ConsumedRecord, Partition } from './partition.ts';
 import { batchingIdReads } from './reads/id-read-batcher.ts';
 import { KeyReadBatcher } from './reads/key-read-batcher.ts';
 import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.ts';
-import { type AppendRetries, DEFAULT_RETRIES } from './writes/append-retries.ts';
-import { KeyedAppends } from './writes/keyed-appends.ts';
+import { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import { PendingWrites } from './writes/pending-writes.ts';
+import { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-time-and-backoff.ts';
 import { SeenCounters } from './writes/seen-counters.ts';
 import { WriteBatcher } from './writes/write-batcher.ts';
 

@@ -55,7 +55,7 @@ export type {
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.ts';
 export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.ts';
 export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.ts';
-export type { LocalNode } from './connections/node-pool.ts';
+export type { LocalNode } from './connections/pick-and-pool-nodes.ts';
 export type { ConsumeOptions } from './consumers/consume-options.ts';
 export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.ts';
 export type { ConsumePatternOptions } from './consumers/group-options.ts';

@@ -58,10 +58,10 @@ import {
 import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.ts';
 import { type ConditionalWrites, checkedSize } from './conditions/conditional-writes.ts';
 import { modifyOnce } from './conditions/modify-once.ts';
-import type { NodePool } from './connections/node-pool.ts';
-import type { DeliveryParts } from './consumers/batch-delivery.ts';
+import type { NodePool } from './connections/pick-and-pool-nodes.ts';
 import { consume } from './consumers/consume.ts';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.ts';
+import type { DeliveryParts } from './consumers/deliver-and-retry-batches.ts';
 import {
   type ConsumeContext,
   type ConsumeHandler,
@@ -80,7 +80,7 @@ import { type ReadRecord, RecordDecoder } from './reads/record-decoder.ts';
 import { type Entry, listEntries, type RecordSource, scanRecords } from './reads/record-listings.ts';
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.ts';
 import { schemaIssues } from './schema-issues.ts';
-import type { KeyedAppends } from './writes/keyed-appends.ts';
+import type { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
 import type { SeenCounters } from './writes/seen-counters.ts';
 import { allStored, expectAllStored, settled, type WriteSettled } from './writes/settled-writes.ts';

@@ -2,7 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { NodePool } from '../src/connections/node-pool.ts';
+import type { NodePool } from '../src/connections/pick-and-pool-nodes.ts';
 import { batchingIdReads } from '../src/reads/id-read-batcher.ts';
 
 /** A node that can read all records but one. */

@@ -5,8 +5,8 @@ import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test } from 'vitest';
+import { RENEW_MS, Spool } from '../src/pino/disk-spool.ts';
 import { LineShipper } from '../src/pino/line-shipper.ts';
-import { RENEW_MS, Spool } from '../src/pino/spool.ts';
 import type { Line } from '../src/pino/spool-rows.ts';
 
 function newSpool(): Spool {

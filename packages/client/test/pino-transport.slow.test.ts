@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { NodePool } from '../src/connections/node-pool.ts';
+import { NodePool } from '../src/connections/pick-and-pool-nodes.ts';
 import pinoTransport from '../src/pino/index.ts';
 import { WriteBatcher } from '../src/writes/write-batcher.ts';
 

@@ -2,7 +2,7 @@
 // their order.
 import { draftOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { NodeConnection } from '../src/connections/node-pool.ts';
+import type { NodeConnection } from '../src/connections/pick-and-pool-nodes.ts';
 import { PutOrder, STRICT_MS } from '../src/writes/put-order.ts';
 import { REQUESTS_MAX, splitBatch } from '../src/writes/write-request.ts';
 import { WriteRun } from '../src/writes/write-run.ts';

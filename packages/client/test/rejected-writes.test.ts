@@ -2,7 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { NodeConnection } from '../src/connections/node-pool.ts';
+import type { NodeConnection } from '../src/connections/pick-and-pool-nodes.ts';
 import { RejectedWrites, type ReroutedWrite } from '../src/writes/rejected-writes.ts';
 
 const NODE = {} as NodeConnection;

@@ -5,8 +5,8 @@ import { MendlogError } from '@mendlog/core';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { Spool } from '../src/pino/disk-spool.ts';
 import { LineShipper } from '../src/pino/line-shipper.ts';
-import { Spool } from '../src/pino/spool.ts';
 import { type Line, lineRows } from '../src/pino/spool-rows.ts';
 import { hashOf, Tenant } from '../src/pino/tenant.ts';
 

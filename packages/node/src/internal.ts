@@ -3,8 +3,8 @@
  */
 
 export type { Lineage } from '@mendlog/core';
+export { type GuardedRequest, RequestGuard } from './api/http/authenticate-and-rate-limit.ts';
 export { binaryEndpoint } from './api/http/binary-dispatch.ts';
-export { type GuardedRequest, RequestGuard } from './api/http/request-guard.ts';
 export type { ConditionPeers } from './extensions/conditional-writes/peer-calls.ts';
 export type { CatalogChangeObserver, ReplicationObserver } from './ports/observer.ts';
 export { API } from './process/all-calls.ts';
@@ -16,4 +16,4 @@ export { startVerifiedTimesTask } from './process/lifecycle/verified-times-task.
 export { unpackOutcomes } from './protocol/packed-writes.ts';
 export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.ts';
 export type { SnapshotPage } from './protocol/snapshot-pages.ts';
-export { stateKeyOf } from './quorum/key-register.ts';
+export { stateKeyOf } from './quorum/compare-and-set-register.ts';

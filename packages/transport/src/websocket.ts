@@ -11,9 +11,9 @@ import { GRANT_HEADER, parseGrant } from './connection-limits.ts';
 import { NameLookups, type Resolution } from './name-lookups.ts';
 import { refusalOfProtocols } from './previous-release.ts';
 import { NODE_HEADER, PROTOCOLS } from './protocol.ts';
-import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.ts';
 import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
 import { systemRuntime } from './system-runtime.ts';
+import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './tls-from-secret.ts';
 
 /** The handshake timeout, which must exceed LOOKUP_WAIT_MS. Node.js restarts it when the DNS lookup ends. */
 const HANDSHAKE_TIMEOUT_MS = 2000;

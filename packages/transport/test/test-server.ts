@@ -4,11 +4,15 @@ import { createServer, type Server } from 'node:http';
 import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
 import type { Abandonment } from '../src/abandonment.ts';
-import { type BinaryAdapter, type BinaryAdapterOptions, createBinaryAdapter } from '../src/adapter.ts';
 import type { Mutation, Query, Subscription } from '../src/calls.ts';
 import { Connection, type ConnectionOptions } from '../src/connection.ts';
 import { ConnectionFaults } from '../src/connection-faults.ts';
 import { PROTOCOLS } from '../src/protocol.ts';
+import {
+  type BinaryAdapter,
+  type BinaryAdapterOptions,
+  createBinaryAdapter,
+} from '../src/serve-websocket-upgrades.ts';
 
 interface Context {
   readonly authorization: string | undefined;

@@ -18,7 +18,7 @@ import type {
   WipeStatus,
 } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
 import { readAny } from './read-any.ts';
 import {

@@ -4,7 +4,7 @@ import { describeMissingQuorum } from '@mendlog/core/cluster';
 import type { HealthCheck } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { isTemporary, type ReadyOptions, untilServed } from '@mendlog/transport/waiting';
-import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.ts';
 
 const READY_OPTION_NAMES = namesOf<ReadyOptions>({ timeoutMs: true, signal: true });

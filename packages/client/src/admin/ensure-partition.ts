@@ -2,7 +2,7 @@
 import { checkNames, checkPartitionName, MendlogError, toMendlogError } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { untilServed } from '@mendlog/transport/waiting';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { copyOptions } from '../copy-options.ts';
 import { PartitionAdmin } from './partition-admin.ts';
 import {

@@ -3,7 +3,7 @@ import { LIMITS, MendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { callUpgraded } from '@mendlog/transport/previous-release';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ChangeOptions } from './partition-options.ts';
 
 /** The timeout of an erase request. It is long because the nodes may have to decode a block for each record. */

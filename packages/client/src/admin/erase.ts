@@ -13,7 +13,7 @@ import { covers } from '@mendlog/core/cluster';
 import type { Erasure } from '@mendlog/node';
 import { describeFilter, fieldUse, parsePipeline, type QueryResult, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { Searches } from '../reads/search.ts';
 import { callForErasure, ERASE_TIMEOUT_MS, Leftovers } from './erase-leftovers.ts';
 import type { ChangeOptions } from './partition-options.ts';

@@ -7,8 +7,8 @@ import { cursorPages, isDraining, MendlogError, unlessUnreachable } from '@mendl
 import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
 import { routeTo, tryRoutes } from '../connections/node-routes.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type {
   ChangeOptions,
   CreatePartitionOptions,

@@ -1,6 +1,6 @@
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 /** Sends a call that is safe to repeat to any node or gateway, which serves it for the whole cluster. */
 export function readAny<Result>(

@@ -4,7 +4,7 @@ import { checkNames, namesOf } from '@mendlog/core';
 import type { RetentionRule, RuleLimits } from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
 
 /** The limits of a retention rule. */

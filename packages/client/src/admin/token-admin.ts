@@ -2,7 +2,7 @@
 import { MendlogError, namesOf } from '@mendlog/core';
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
 
 /**

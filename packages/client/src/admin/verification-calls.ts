@@ -3,7 +3,7 @@
  * cluster.
  */
 import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ChangeOptions } from './partition-options.ts';
 import { readAny } from './read-any.ts';
 

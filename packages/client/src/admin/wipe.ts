@@ -1,7 +1,7 @@
 /** Implements `client.cluster.wipe()`, as a series of calls that any node can serve. */
 import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import type { WipeStatus } from '@mendlog/node';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ChangeOptions } from './partition-options.ts';
 import { readAny } from './read-any.ts';
 

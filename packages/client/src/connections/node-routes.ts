@@ -1,6 +1,6 @@
 /** Chooses the route to a certain node: its own address if that responds, and otherwise a relay. */
 import { MendlogError } from '@mendlog/core';
-import type { NodeConnection, NodePool, PoolNode } from './node-pool.ts';
+import type { NodeConnection, NodePool, PoolNode } from './pick-and-pool-nodes.ts';
 import { type AddressedCalls, directCalls, type Relay } from './relay.ts';
 
 export interface NodeRoute {

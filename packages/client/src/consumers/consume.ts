@@ -9,12 +9,12 @@
 import { frameCounter, isSerialPartition, refuseGap } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { openTail } from '../reads/tail-options.ts';
-import { BatchDelivery, type DeliveryParts } from './batch-delivery.ts';
 import { BatchReader } from './batch-reader.ts';
 import type { ConsumeSettings } from './consume-options.ts';
 import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.ts';
+import { BatchDelivery, type DeliveryParts } from './deliver-and-retry-batches.ts';
 import { SerialBatches } from './serial-batches.ts';
 
 /** How long a replica that still serves dropped or erased records gets to remove them. */

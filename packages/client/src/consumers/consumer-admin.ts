@@ -6,7 +6,7 @@ import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { type ChangeOptions, signalOf } from '../admin/partition-options.ts';
 import { POSITION_WORDS, timeOf } from '../call-options.ts';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 /** The state of a named consumer of a partition. */
 export interface Consumer {

@@ -11,9 +11,9 @@
  */
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import { PartitionAdmin } from '../admin/partition-admin.ts';
-import type { NodePool } from '../connections/node-pool.ts';
-import type { DeliveryParts } from './batch-delivery.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { expectTransient } from './consumer-lease.ts';
+import type { DeliveryParts } from './deliver-and-retry-batches.ts';
 import { covers, type GroupSettings } from './group-options.ts';
 import { awaitFirstRun, hasPosition, storePosition } from './group-position.ts';
 import { leasePollsOf } from './lease-polls.ts';

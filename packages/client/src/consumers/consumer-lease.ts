@@ -2,7 +2,7 @@
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import { endCursor, type TailCursor } from '@mendlog/transport/tail';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { tailNodesOf } from '../reads/tail-nodes.ts';
 import type { ConsumeSettings } from './consume-options.ts';
 import { ConsumerAdmin } from './consumer-admin.ts';

@@ -3,7 +3,7 @@
  * afterwards, a partition without a position is newer than the consumer.
  */
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { consumeSettings } from './consume-options.ts';
 import { ConsumerAdmin } from './consumer-admin.ts';
 import { ConsumerLease } from './consumer-lease.ts';

@@ -6,8 +6,8 @@ import { LIMITS } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted, untilSilent } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
 import { perPool } from '../connections/per-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 type Send<Result> = (
   calls: NodeCalls['leases'],

@@ -4,11 +4,11 @@
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
-import { BatchDelivery, type DeliveryParts } from './batch-delivery.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { ActiveConsumer } from './consume.ts';
 import { type ConsumeSettings, consumeSettings } from './consume-options.ts';
 import { ConsumerLease, expectTransient, type Term } from './consumer-lease.ts';
+import { BatchDelivery, type DeliveryParts } from './deliver-and-retry-batches.ts';
 import type { GroupSettings } from './group-options.ts';
 
 /** The part of ConsumerGroup that its partitions use. */

@@ -10,7 +10,7 @@ import {
   putKey,
   readFrame,
 } from '@mendlog/core';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 const REQUEST_BYTES = 1024 * 1024;
 

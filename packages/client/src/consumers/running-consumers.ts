@@ -2,8 +2,8 @@
 import { MendlogError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { NodePool } from '../connections/node-pool.ts';
 import { perPool } from '../connections/per-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 /** The longest wait for handlers, whatever the client's timeout. A handler may itself be waiting for `close()`. */
 const STOP_MS_MAX = 30_000;

@@ -19,7 +19,7 @@ import {
   withoutErasers,
 } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ScanPage } from '../reads/scan-pages.ts';
 import { expectTransient } from './consumer-lease.ts';
 

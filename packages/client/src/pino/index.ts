@@ -17,8 +17,8 @@ import {
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
 import { batcherOf, type ClientOptions, createClientWithRetries, poolOf } from '../client.ts';
+import { Spool } from './disk-spool.ts';
 import { BACKOFF, LineShipper, type Target } from './line-shipper.ts';
-import { Spool } from './spool.ts';
 import { Tenant } from './tenant.ts';
 
 /** The `options` of the transport. */

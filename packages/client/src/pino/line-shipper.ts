@@ -22,7 +22,7 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { settled } from '../writes/settled-writes.ts';
 import type { WriteResult } from '../writes/write-run.ts';
-import { RENEW_MS, type Spool } from './spool.ts';
+import { RENEW_MS, type Spool } from './disk-spool.ts';
 import { hexOf, type Line } from './spool-rows.ts';
 import type { Tenant } from './tenant.ts';
 

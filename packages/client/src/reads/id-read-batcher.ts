@@ -11,7 +11,7 @@ import {
   sendInParts,
 } from '@mendlog/transport/shared-calls';
 import type { Span } from '@mendlog/transport/tracing';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { traced, traceOf } from '../tracing.ts';
 
 interface Read {

@@ -6,9 +6,9 @@ import { chunksOf, LIMITS, toMendlogError } from '@mendlog/core';
 import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { TailWatch, WatchedTail } from '@mendlog/transport/tail';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { NodePool, PoolNode } from '../connections/node-pool.ts';
 import { routeTo } from '../connections/node-routes.ts';
 import { perPool } from '../connections/per-pool.ts';
+import type { NodePool, PoolNode } from '../connections/pick-and-pool-nodes.ts';
 
 /** One node's highest counter for each partition. Null where the node is not known to be an in-sync replica. */
 type Heads = Map<string, number | null>;

@@ -14,7 +14,7 @@ import {
 import { type Level, levelText, packKeyQueries } from '@mendlog/core/quorum';
 import type { Span } from '@mendlog/transport/tracing';
 import { queueBounds, queueTimeout, timeLeftMs } from '../connections/backpressure.ts';
-import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { RequestPacer } from '../connections/request-pacer.ts';
 import { traced, traceOf } from '../tracing.ts';
 

@@ -10,7 +10,7 @@ import {
 import type { Described, LastRecords, LastRecordsRequest, NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions, EntriesOptions } from '../call-options.ts';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { type ScanPage, scanPages } from './scan-pages.ts';
 
 export type FramePages = AsyncGenerator<Uint8Array[], void, undefined>;

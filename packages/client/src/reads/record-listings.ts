@@ -20,7 +20,7 @@ import {
   OPTION_NAMES,
   type ScanOptions,
 } from '../call-options.ts';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { flattenPages } from './flatten-pages.ts';
 import { PartitionReads } from './partition-reads.ts';
 import type { ReadRecord, RecordDecoder } from './record-decoder.ts';

@@ -13,7 +13,7 @@ import { LinkedAbort, NodeSilence, untilAborted } from '@mendlog/transport/abort
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
 import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.ts';
 import type { Codec } from '../codec.ts';
-import type { NodeConnection, NodePool } from '../connections/node-pool.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { warnOnce } from '../warn-once.ts';
 import { abortableIterator } from './abortable-iterator.ts';
 import type { ReadRecord } from './record-decoder.ts';

@@ -14,8 +14,8 @@ import {
   type TailQuery,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { NodePool, PoolNode } from '../connections/node-pool.ts';
 import { leadsTo, type NodeRoute, routeTo, tryRoutes } from '../connections/node-routes.ts';
+import type { NodePool, PoolNode } from '../connections/pick-and-pool-nodes.ts';
 import { idleTailsOf } from './idle-tails.ts';
 
 export function tailNodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {

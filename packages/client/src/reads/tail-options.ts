@@ -15,7 +15,7 @@ import {
   type TailStart,
 } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.ts';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { SeenCounters } from '../writes/seen-counters.ts';
 import { tailNodesOf } from './tail-nodes.ts';
 

@@ -6,7 +6,7 @@
  *                           ^ lastSent
  *
  * A run is sent only right behind the one before it, to the same node, and names that one's turn, so that the coordinator
- * refuses it if that one was not stored (core/src/quorum/writes/turns.ts). A failure moves `lastSent` back, which holds
+ * refuses it if that one was not stored (core/src/quorum/writes/pipelined-append-turns.ts). A failure moves `lastSent` back, which holds
  * all later runs until the failed one has been sent again or has ended.
  *
  * Invariant: runs are acknowledged from the front of the line, each only above the counters of the one before. A run
@@ -16,7 +16,7 @@
 import { MendlogError } from '@mendlog/core';
 import { TURN_MAX } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { NodeConnection } from '../connections/node-pool.ts';
+import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 import type { Line, Place, SentTo, Stored, WriteRun } from './write-run.ts';
 
 const NONE = Number.POSITIVE_INFINITY;

@@ -9,7 +9,7 @@
  */
 import { LIMITS, type MendlogError } from '@mendlog/core';
 import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
-import type { NodeConnection } from '../connections/node-pool.ts';
+import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 import { AbandonedKeys } from './abandoned-keys.ts';
 import type { SeenCounters } from './seen-counters.ts';
 import { mayBeStuck, type Sent } from './silent-peers.ts';

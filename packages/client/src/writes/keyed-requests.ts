@@ -2,7 +2,7 @@
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { atIterationEnd, type Batch, type Results, SharedCalls } from '@mendlog/transport/shared-calls';
-import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.ts';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { WriteHow } from './write-run.ts';
 
 type AppendOnce = NodeConnection['call']['batches']['appendOnce']['mutate'];

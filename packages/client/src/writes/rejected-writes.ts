@@ -1,7 +1,7 @@
 /** Holds the writes that a node did not store, until they are due to be sent to another. */
 import type { MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { mayWorkElsewhere, type NodeConnection } from '../connections/node-pool.ts';
+import { mayWorkElsewhere, type NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 
 export interface ReroutedWrite {
   /** The nodes that have rejected the write. */

@@ -1,5 +1,5 @@
 /** Judges a request in flight by what its node reports of its peers, to one of which it may have forwarded the request. */
-import type { NodeConnection } from '../connections/node-pool.ts';
+import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 
 export interface Sent {
   readonly connection: NodeConnection;

@@ -4,7 +4,7 @@
  */
 import { groupValues, MendlogError, packedRunsBytes, packRuns } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { NodeConnection } from '../connections/node-pool.ts';
+import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 import type { SentGroup } from './head-limits.ts';
 import {
   acquireBuffer,

@@ -20,9 +20,9 @@ import type { ConditionalWrite } from '@mendlog/core/extensions';
 import { FIRST_SEND, type WriteLevel, type WriteOrder } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Span } from '@mendlog/transport/tracing';
-import type { NodeConnection } from '../connections/node-pool.ts';
-import type { AppendRetries } from './append-retries.ts';
+import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 import type { ReroutedWrite } from './rejected-writes.ts';
+import type { AppendRetries } from './retry-time-and-backoff.ts';
 import { failAs } from './write-errors.ts';
 
 /** The acknowledgement of a write. */

@@ -57,7 +57,7 @@ export {
 export { LOG_FORMAT_LENGTHS_MAX } from './catalog/log-format.ts';
 export { mergePartitions } from './catalog/merge-partitions.ts';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.ts';
-export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/common-time.ts';
+export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/median-time.ts';
 export type { ClockReading } from './clock/trusted-time.ts';
 export {
   ASIDE_REASONS,

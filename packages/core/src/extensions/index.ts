@@ -7,7 +7,6 @@ export {
   atomicDrafts,
   conditionsOf,
 } from './conditional-writes/atomic-writes.ts';
-export { BatchEvaluation, type SerialOutcome } from './conditional-writes/batch-evaluation.ts';
 export {
   type BatchState,
   decodeBatchState,
@@ -34,6 +33,7 @@ export {
   SERIAL_BATCH_BYTES_MAX,
 } from './conditional-writes/conditional-write.ts';
 export { hasHad, IMPORTED_ORIGIN, originsAbove } from './conditional-writes/counter-origins.ts';
+export { BatchEvaluation, type SerialOutcome } from './conditional-writes/evaluate-conditions.ts';
 export { importBatches } from './conditional-writes/import-batches.ts';
 export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.ts';
 export { slotPositionOf, type WithKey } from './conditional-writes/modify-keys.ts';

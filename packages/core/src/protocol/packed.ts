@@ -22,7 +22,7 @@ export interface PackedGroup {
    * counter (quorum/writes/head-limit.ts).
    */
   readonly headMax?: number | undefined;
-  /** For a group of drafts: its own number, and that of a group that must get its versions first (quorum/writes/turns.ts). */
+  /** For a group of drafts: its own number, and that of a group that must get its versions first (quorum/writes/pipelined-append-turns.ts). */
   readonly turn?: number | undefined;
   readonly follows?: number | undefined;
 }

@@ -50,7 +50,7 @@ export { AppendDeduplication } from './writes/append-deduplication.ts';
 export { CounterAdvanceLimit } from './writes/counter-advance-limit.ts';
 export { NOT_IN_SYNC } from './writes/counter-round.ts';
 export { headInRefusal } from './writes/head-limit.ts';
-export { isOutOfTurn, TURN_MAX } from './writes/turns.ts';
+export { isOutOfTurn, TURN_MAX } from './writes/pipelined-append-turns.ts';
 export { WriteCoordinator } from './writes/write-coordinator.ts';
 export type { WritePorts } from './writes/write-ports.ts';
 export { tooFewReplicas } from './writes/write-queue.ts';

@@ -21,17 +21,7 @@ export {
   type ExchangeOutcome,
   type ExchangeStep,
   type MovedPartition,
-} from './anti-entropy/exchange.ts';
-export {
-  CANCEL_HOLD_MS,
-  HOLD_STATES,
-  holdEnded,
-  isHolding,
-  JobHolds,
-  PAUSED_PARTITIONS_MAX,
-  type PartitionHold,
-  wasDropped,
-} from './anti-entropy/job-holds.ts';
+} from './anti-entropy/compare-many-partitions.ts';
 export { JobList } from './anti-entropy/job-list.ts';
 export {
   JobMeter,
@@ -57,12 +47,14 @@ export {
   jobStopped,
 } from './anti-entropy/job-states.ts';
 export {
-  firstGap,
-  missingRanges,
-  RANGE_ROWS,
-  type StreamedPage,
-  streamedPage,
-} from './anti-entropy/missing-ranges.ts';
+  AntiEntropySession,
+  type ReplicaSummary,
+  rememberTheSame,
+  type SessionOptions,
+  type SessionOutcome,
+  type SessionStep,
+  summariesAreEqual,
+} from './anti-entropy/merkle-descent-session.ts';
 export {
   checkSnapshots,
   EMPTY_REPLICA,
@@ -71,6 +63,23 @@ export {
   partitionSnapshots,
   replicaSummary,
 } from './anti-entropy/partition-snapshots.ts';
+export {
+  CANCEL_HOLD_MS,
+  HOLD_STATES,
+  holdEnded,
+  isHolding,
+  JobHolds,
+  PAUSED_PARTITIONS_MAX,
+  type PartitionHold,
+  wasDropped,
+} from './anti-entropy/paused-job-holds.ts';
+export {
+  firstGap,
+  missingRanges,
+  RANGE_ROWS,
+  type StreamedPage,
+  streamedPage,
+} from './anti-entropy/plan-range-streaming.ts';
 export { type ItemsResponse, missingItems, serveItems, unreadItems } from './anti-entropy/serve-items.ts';
 export {
   type HeldRecords,
@@ -78,15 +87,6 @@ export {
   type SymbolsResponse,
   serveSymbols,
 } from './anti-entropy/serve-symbols.ts';
-export {
-  AntiEntropySession,
-  type ReplicaSummary,
-  rememberTheSame,
-  type SessionOptions,
-  type SessionOutcome,
-  type SessionStep,
-  summariesAreEqual,
-} from './anti-entropy/session.ts';
 export { SettledHeads } from './anti-entropy/settled-heads.ts';
 export { SketchDecoder } from './anti-entropy/sketch-decoder.ts';
 export {
@@ -169,8 +169,8 @@ export {
   mergeIdentities,
   UNDONE_MAX,
 } from './recovery/cluster-identity.ts';
+export { type CompareWork, type MarkerReason, RecoveryState } from './recovery/in-sync-state.ts';
 export type { HandshakeRequest, HandshakeResponse } from './recovery/recovery-marker.ts';
-export { type CompareWork, type MarkerReason, RecoveryState } from './recovery/recovery-state.ts';
 export { hasPassed, RUNS_MAX, type StoreRun } from './recovery/store-lineage.ts';
 export { branchesAt, treeShape } from './verification/digest-tree.ts';
 export {

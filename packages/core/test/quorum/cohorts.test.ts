@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { packItems } from '../../src/protocol/packed.ts';
 import { NO_DEADLINE } from '../../src/quorum/caller.ts';
-import { cohortsOf, type PendingWrite } from '../../src/quorum/writes/group-commit.ts';
+import { cohortsOf, type PendingWrite } from '../../src/quorum/writes/cohorts-and-outcomes.ts';
 
 const replicas = ['a', 'b', 'c'];
 const write = (partition: string, needed = 2): PendingWrite => ({

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import { packItems } from '../../src/protocol/packed.ts';
 import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_FAST_PATH } from '../../src/quorum/writes/fast-path-write.ts';
-import { LONG_PAUSE_MS } from '../../src/quorum/writes/version-sequencer.ts';
+import { LONG_PAUSE_MS } from '../../src/quorum/writes/order-of-commits.ts';
 import { encodeDraft } from '../../src/record/record.ts';
 import { hintOf, INCARNATION, recordsOf } from './held-write-ports.ts';
 import { acknowledged, groupOf, refused, setUp } from './write-harness.ts';

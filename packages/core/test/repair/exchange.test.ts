@@ -11,7 +11,7 @@ import {
   type ExchangeOutcome,
   type ExchangeStep,
   type MovedPartition,
-} from '../../src/repair/anti-entropy/exchange.ts';
+} from '../../src/repair/anti-entropy/compare-many-partitions.ts';
 import {
   checkSnapshots,
   hasAllRecords,

@@ -1,6 +1,9 @@
 // The progress meter of repair jobs, and the holds that an operator puts on a partition's repair by pausing or
 // cancelling a job.
 import { expect, test } from 'vitest';
+import { JobList } from '../../src/repair/anti-entropy/job-list.ts';
+import { JobMeter } from '../../src/repair/anti-entropy/job-meter.ts';
+import { newJob } from '../../src/repair/anti-entropy/job-order.ts';
 import {
   ANNOUNCED_OTHERS_MAX,
   CANCEL_HOLD_MS,
@@ -9,10 +12,7 @@ import {
   JobHolds,
   type PartitionHold,
   wasDropped,
-} from '../../src/repair/anti-entropy/job-holds.ts';
-import { JobList } from '../../src/repair/anti-entropy/job-list.ts';
-import { JobMeter } from '../../src/repair/anti-entropy/job-meter.ts';
-import { newJob } from '../../src/repair/anti-entropy/job-order.ts';
+} from '../../src/repair/anti-entropy/paused-job-holds.ts';
 
 test('job meter: a record is fetched once, and sent to each peer that lacks it', () => {
   const meter = new JobMeter();

@@ -6,7 +6,11 @@ import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import { itemsOf, packItems } from '../../src/protocol/packed.ts';
 import { encodeFrame, frameVersion } from '../../src/record/record.ts';
-import { missingRanges, RANGE_ROWS, streamedPage } from '../../src/repair/anti-entropy/missing-ranges.ts';
+import {
+  missingRanges,
+  RANGE_ROWS,
+  streamedPage,
+} from '../../src/repair/anti-entropy/plan-range-streaming.ts';
 import { version } from '../support/bytes.ts';
 import { MEMORY_OPTIONS } from '../support/memory-engine.ts';
 

@@ -7,7 +7,10 @@ import { allRows, DIGEST_LAYOUT } from '../../src/digest/layout.ts';
 import { MendlogError } from '../../src/errors/mendlog-error.ts';
 import { compareTags, LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.ts';
 import { formatVersion, type Version } from '../../src/record/versions-and-ids.ts';
-import { AntiEntropySession, type SessionStep } from '../../src/repair/anti-entropy/session.ts';
+import {
+  AntiEntropySession,
+  type SessionStep,
+} from '../../src/repair/anti-entropy/merkle-descent-session.ts';
 import { version } from '../support/bytes.ts';
 import { entry, listing, tag } from '../support/listings.ts';
 import {

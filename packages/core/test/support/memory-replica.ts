@@ -13,6 +13,12 @@ import { hasPrefix, type RecordItem } from '../../src/protocol/record-items.ts';
 import { encodeFrame } from '../../src/record/record.ts';
 import { compareVersions, formatVersion, type Version } from '../../src/record/versions-and-ids.ts';
 import {
+  AntiEntropySession,
+  type ReplicaSummary,
+  type SessionOutcome,
+  type SessionStep,
+} from '../../src/repair/anti-entropy/merkle-descent-session.ts';
+import {
   type HeldRecords,
   type HeldRequest,
   heldRecords,
@@ -20,12 +26,6 @@ import {
   type SymbolsResponse,
   serveSymbols,
 } from '../../src/repair/anti-entropy/serve-symbols.ts';
-import {
-  AntiEntropySession,
-  type ReplicaSummary,
-  type SessionOutcome,
-  type SessionStep,
-} from '../../src/repair/anti-entropy/session.ts';
 import { utf8, version } from './bytes.ts';
 import { listing } from './listings.ts';
 import { oracleKernel } from './oracle-kernel.ts';

@@ -3,7 +3,7 @@
 import { MendlogError, type Store } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from './peers.ts';
+import type { Peers } from './peer-heartbeats.ts';
 
 /**
  * How long a duplicate node ID is tolerated at startup. A process that is shutting down may still respond when its

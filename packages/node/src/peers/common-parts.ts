@@ -4,10 +4,10 @@ import type { DigestKernel, Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
-import type { Clocks } from './clocks.ts';
+import type { Clocks } from './clock-skew.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { MembershipView } from './membership-view.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './peer-heartbeats.ts';
 import type { Placement } from './replica-set-cache.ts';
 
 /** Names some of the parts, as in `CommonParts<'runtime' | 'store'>`. */

@@ -11,7 +11,7 @@ import { MendlogError } from '@mendlog/core';
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
 import type { Log } from '../common/log.ts';
 import type { HeartbeatRequest } from '../protocol/heartbeat-messages.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './peer-heartbeats.ts';
 
 export interface PeerAdmissionOptions {
   readonly peers: Peers;

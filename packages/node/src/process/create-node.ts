@@ -2,7 +2,7 @@
 
 import { checkNames, MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
-import { ownAccessMode } from '../api/access/access-mode.ts';
+import { ownAccessMode } from '../api/access/open-or-token-access.ts';
 import { handlerFactory } from '../api/http/mounted-handler.ts';
 import { API } from './all-calls.ts';
 import { checkNodeOptions } from './config/check-node-options.ts';

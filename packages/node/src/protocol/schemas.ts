@@ -97,7 +97,7 @@ export const BatchWriteInput = z.object({
    * (core/src/quorum/writes/head-limit.ts).
    */
   headsMax: z.array(z.int().min(0)).max(LIMITS.batchRecordsMax).optional(),
-  /** For each group, its turn and then the turn that it follows, or 0 for none (core/src/quorum/writes/turns.ts). */
+  /** For each group, its turn and then the turn that it follows, or 0 for none (core/src/quorum/writes/pipelined-append-turns.ts). */
   turns: z
     .array(z.int().min(0))
     .max(2 * LIMITS.batchRecordsMax)

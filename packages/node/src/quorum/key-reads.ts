@@ -17,7 +17,7 @@ import {
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../peers/common-parts.ts';
-import type { Peers } from '../peers/peers.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
 import type { CountedReads, ReplicationMetrics } from '../ports/metrics.ts';
 import { beforeLookup, lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.ts';

@@ -24,7 +24,7 @@ import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from
 import type { Runtime } from '@mendlog/transport/runtime';
 import { atIterationEnd, SharedCalls } from '@mendlog/transport/shared-calls';
 import type { CommonParts } from '../peers/common-parts.ts';
-import type { PeerCalls, Peers } from '../peers/peers.ts';
+import type { PeerCalls, Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
 import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.ts';
 import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.ts';

@@ -23,8 +23,8 @@ import {
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.ts';
-import type { Clocks } from '../peers/clocks.ts';
-import type { Peers } from '../peers/peers.ts';
+import type { Clocks } from '../peers/clock-skew.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
 import type { CountedWrites, ReplicationMetrics } from '../ports/metrics.ts';
 import type { Acknowledgement } from '../protocol/heartbeat-messages.ts';

@@ -17,7 +17,7 @@ import type { Timer } from '@mendlog/transport/runtime';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../peers/common-parts.ts';
-import type { Peers } from '../peers/peers.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
 import type { ReplicationMetrics } from '../ports/metrics.ts';
 import { unpackPages } from '../protocol/packed-pages.ts';

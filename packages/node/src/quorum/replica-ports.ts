@@ -1,5 +1,5 @@
 import type { ReplicaPorts } from '@mendlog/core/quorum';
-import type { Peers } from '../peers/peers.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 
 /** What the coordinators of writes and reads know about the replicas. */
 export function replicaPorts(peers: Pick<Peers, 'self' | 'isAlive' | 'fitness'>): Required<ReplicaPorts> {

@@ -10,9 +10,9 @@ import {
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import type { Peers } from '../peers/peers.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 import { combinedCaller, forwardedFor, type RequestCaller } from '../protocol/request-caller.ts';
-import { FORWARDS_MAX, missesLiveReplicas } from './reroute.ts';
+import { FORWARDS_MAX, missesLiveReplicas } from './reroute-when-draining.ts';
 
 export interface WriteRoutes<Group extends PackedGroup> {
   /** Returns the node that should coordinate writes to the partition. Throws if no replica can. */

@@ -3,7 +3,7 @@
 import { encodePacked, type PackedGroup, type Store } from '@mendlog/core';
 import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../peers/peers.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 
 interface ReadRepairParts {
   readonly store: Store;

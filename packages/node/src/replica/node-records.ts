@@ -19,7 +19,7 @@ import { type ExpirySources, expiryOf, holdsBallots } from '@mendlog/core/extens
 import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.ts';
 import type { FoundingZones } from '../cluster/moves/founding-zones.ts';
-import { coordinatorOf } from '../peers/choose-coordinator.ts';
+import { coordinatorOf } from '../peers/coordinator-of-partition.ts';
 import { KEYS_BYTES_MAX, packWrite, unpackOutcomes } from '../protocol/packed-writes.ts';
 import type { ReadOutcome, RecordService } from '../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.ts';
@@ -29,7 +29,7 @@ import type { PartitionSurvey } from '../quorum/partition-survey.ts';
 import type { QuorumWrites } from '../quorum/quorum-writes.ts';
 import type { RangeReads } from '../quorum/range-reads.ts';
 import { forwardedWrite, routeWrites, sharingCalls } from '../quorum/route-writes.ts';
-import { scanTime } from '../quorum/scan-time.ts';
+import { scanTime } from '../quorum/scan-by-time.ts';
 import { scanVisible } from '../quorum/scan-visible.ts';
 import type { SerialPartitions } from './extension-host.ts';
 import { createTails, type Tails, type TailsOptions } from './tails/tails.ts';

@@ -2,8 +2,8 @@
 
 import { majorityOf } from '@mendlog/core/quorum';
 import { awaitAdmission, removedError } from '../peers/await-admission.ts';
-import { checkLayout } from '../peers/layout-recorder.ts';
-import type { PeerCalls } from '../peers/peers.ts';
+import { checkLayout } from '../peers/check-and-record-layout.ts';
+import type { PeerCalls } from '../peers/peer-heartbeats.ts';
 import { findLost } from '../quorum/find-lost.ts';
 import { loadFrames } from '../quorum/load-frames.ts';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.ts';

@@ -6,7 +6,7 @@ import { soon } from '@mendlog/test-support/eventually';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Peers } from '../../src/peers/peers.ts';
+import { Peers } from '../../src/peers/peer-heartbeats.ts';
 
 const secret = clusterSecret(undefined, '127.0.0.1');
 

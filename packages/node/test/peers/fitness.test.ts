@@ -3,7 +3,7 @@ import type { NodeCondition } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { logOf } from '../../src/common/log.ts';
-import { Fitness } from '../../src/peers/fitness.ts';
+import { Fitness } from '../../src/peers/disk-and-link-health.ts';
 import type { Heartbeat } from '../../src/protocol/heartbeat-messages.ts';
 import { replicaPorts } from '../../src/quorum/replica-ports.ts';
 

@@ -11,7 +11,7 @@ import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, test } from 'vitest';
-import { Peers } from '../../src/peers/peers.ts';
+import { Peers } from '../../src/peers/peer-heartbeats.ts';
 
 const secret = clusterSecret(undefined, '127.0.0.1');
 

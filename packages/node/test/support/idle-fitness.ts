@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { logOf } from '../../src/common/log.ts';
-import { Fitness } from '../../src/peers/fitness.ts';
+import { Fitness } from '../../src/peers/disk-and-link-health.ts';
 
 /** A Fitness to which nothing has been reported, for tests with made-up peers. */
 export function idleFitness(): Fitness {

@@ -1,5 +1,5 @@
 /**
- * Backs up and restores idempotency keys. See the nodes' key-register.ts for their layout.
+ * Backs up and restores idempotency keys. See the nodes' compare-and-set-register.ts for their layout.
  *
  * A key is registered before its record is sent, and the keys are read after the records, so each record in a backup
  * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing, except

@@ -16,7 +16,7 @@ import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted
 export interface ClockReport {
   readonly timeMs: number;
   readonly trustedMs: number;
-  /** What the node adds to `timeMs` to get the common time (common-time.ts), once it knows. */
+  /** What the node adds to `timeMs` to get the common time (median-time.ts), once it knows. */
   readonly correctionMs?: number;
 }
 

@@ -43,7 +43,7 @@ export interface Job {
   /** Set on a pending job that an operator has paused. */
   readonly isPaused?: true;
   /**
-   * The revision and catalog state of the hold that paused the job (job-holds.ts). They show whether a resume on
+   * The revision and catalog state of the hold that paused the job (paused-job-holds.ts). They show whether a resume on
    * another node, or a drop of the partition, came after the pause.
    */
   readonly hold?: { readonly revision: number; readonly life: PartitionLife };

@@ -10,7 +10,7 @@ import { checkRecordKey } from '../../record/record-key.ts';
 import { NO_DEADLINE, requestAbandoned } from '../caller.ts';
 import { responsesNeeded } from '../consistency-levels.ts';
 import { type Exclusion, queueTimeMs } from '../replicas-to-read.ts';
-import { replicaSetOf } from '../writes/group-commit.ts';
+import { replicaSetOf } from '../writes/cohorts-and-outcomes.ts';
 import type { KeyQuery, KeyReadPorts } from './key-read-ports.ts';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.ts';
 import type { PendingRead } from './key-read-round.ts';

@@ -1,7 +1,7 @@
 /**
  * Looks up what earlier sends of an append have left. All attempts of an append have the same append key, which the
  * coordinator reads from a quorum. It does so to settle an attempt whose outcome is unknown, and before it writes a retry
- * that has no turn (turns.ts). It finds one of the following:
+ * that has no turn (pipelined-append-turns.ts). It finds one of the following:
  *
  *   - A record. Settling completes it if it is that very attempt, by making sure that enough replicas hold it. So does
  *     a first retry. Later retries write a new record, because an intermediate attempt may be on a replica that was

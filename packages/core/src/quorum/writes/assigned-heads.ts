@@ -3,7 +3,7 @@
  * counter round, or assigned to a write in flight. A head never decreases.
  */
 import { checkCounterJump } from '../../record/versions-and-ids.ts';
-import { Turns } from './turns.ts';
+import { Turns } from './pipelined-append-turns.ts';
 
 export class AssignedHeads {
   /** The groups that were given counters lately. */

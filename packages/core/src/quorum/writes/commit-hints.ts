@@ -5,7 +5,7 @@
 import type { HintBatch } from '../../ports/store.ts';
 import { encodePacked } from '../../protocol/packed.ts';
 import { VERSION_BYTES, writeVersion } from '../../record/versions-and-ids.ts';
-import type { Cohort } from './group-commit.ts';
+import type { Cohort } from './cohorts-and-outcomes.ts';
 
 export interface HintMaker {
   readonly self: string;

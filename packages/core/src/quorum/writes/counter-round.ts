@@ -18,7 +18,7 @@
  * queries C. C reports 9, which completes the round, and the write gets a counter above 9.
  */
 import { majorityOf } from '../consistency-levels.ts';
-import { type Cohort, partitionsOf } from './group-commit.ts';
+import { type Cohort, partitionsOf } from './cohorts-and-outcomes.ts';
 
 /**
  * Sent instead of a counter by a replica that is still recovering the partition. Such a replica "has no vote": it may

@@ -24,7 +24,7 @@
  */
 import type { MendlogError } from '../../errors/mendlog-error.ts';
 import type { ReplicaPorts } from '../replicas-to-read.ts';
-import type { Cohort } from './group-commit.ts';
+import type { Cohort } from './cohorts-and-outcomes.ts';
 
 /** The fast path is used once this many commits in a row, including the new one, have not overlapped another. */
 export const ALONE_BEFORE_FAST_PATH = 4;

@@ -14,7 +14,7 @@
  * the refusal, and sends the group again (client/src/writes/head-limits.ts).
  */
 import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.ts';
-import type { PendingWrite } from './group-commit.ts';
+import type { PendingWrite } from './cohorts-and-outcomes.ts';
 
 /**
  * Returns the error for a write with a head limit if the partition's head is above that limit, or still below the

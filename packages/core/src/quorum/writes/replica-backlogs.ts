@@ -5,8 +5,8 @@
  */
 import { LIMITS } from '../../common/limits.ts';
 import type { ReplicaPorts } from '../replicas-to-read.ts';
-import type { Commit } from './commit.ts';
-import type { Cohort } from './group-commit.ts';
+import type { Cohort } from './cohorts-and-outcomes.ts';
+import type { Commit } from './commit-and-assign-versions.ts';
 
 interface Backlog {
   /** The size of each commit, by ID. */

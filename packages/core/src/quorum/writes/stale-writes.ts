@@ -5,8 +5,14 @@
  */
 import type { ErrorCode } from '../../errors/codes-statuses-and-retryability.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
-import type { Commit } from './commit.ts';
-import { type Cohort, countResponse, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.ts';
+import {
+  type Cohort,
+  countResponse,
+  lastCounterOf,
+  type PendingWrite,
+  splitCohort,
+} from './cohorts-and-outcomes.ts';
+import type { Commit } from './commit-and-assign-versions.ts';
 
 /** A replica's trim watermark or fence: it rejects writes to the partition at or below `upTo` with this code. */
 export interface RefusingMark {

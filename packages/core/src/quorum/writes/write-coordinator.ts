@@ -5,7 +5,7 @@
  *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> respond
  *                         \____________ one group commit, several in flight ____________/
  *
- * The states of a commit (commit.ts) are:
+ * The states of a commit (commit-and-assign-versions.ts) are:
  *
  *   counter round   It learns the highest counters from a majority, and waits for earlier commits to get versions.
  *   versioned       It has been sent to the replicas, and waits for W acknowledgements and for the local write.
@@ -31,10 +31,6 @@ import type { ApplyResult } from '../../ports/store.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
 import { checkFrame } from '../../record/record.ts';
 import { AssignedHeads } from './assigned-heads.ts';
-import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.ts';
-import { hintsFor } from './commit-hints.ts';
-import { CounterRound, type HeadsRequest, NOT_IN_SYNC } from './counter-round.ts';
-import type { FastPathWrite } from './fast-path-write.ts';
 import {
   type Cohort,
   cohortsOf,
@@ -45,10 +41,14 @@ import {
   settleCohort,
   splitCohort,
   withdrawAcknowledgement,
-} from './group-commit.ts';
+} from './cohorts-and-outcomes.ts';
+import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit-and-assign-versions.ts';
+import { hintsFor } from './commit-hints.ts';
+import { CounterRound, type HeadsRequest, NOT_IN_SYNC } from './counter-round.ts';
+import type { FastPathWrite } from './fast-path-write.ts';
+import { VersionSequencer } from './order-of-commits.ts';
 import { ReplicaBacklogs } from './replica-backlogs.ts';
 import { countTooLate, type RefusingMark } from './stale-writes.ts';
-import { VersionSequencer } from './version-sequencer.ts';
 import type { WritePorts } from './write-ports.ts';
 import { WriteQueue, type WriteRequest } from './write-queue.ts';
 import type { WriteOutcome } from './write-request.ts';

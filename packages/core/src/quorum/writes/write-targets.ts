@@ -4,7 +4,7 @@
  */
 import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.ts';
 import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../consistency-levels.ts';
-import type { PendingWrite, WritePlacement } from './group-commit.ts';
+import type { PendingWrite, WritePlacement } from './cohorts-and-outcomes.ts';
 import type { WritePorts } from './write-ports.ts';
 import type { WriteOrder } from './write-request.ts';
 

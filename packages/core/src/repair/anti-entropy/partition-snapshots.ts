@@ -8,7 +8,7 @@ import type { Store } from '../../ports/store.ts';
 import { type PackedGroup, packItems } from '../../protocol/packed.ts';
 import { PAGE_BYTES_MAX, type RangeStore } from '../../quorum/range-reads/serve-range-request.ts';
 import { VERSION_HIGHEST, VERSION_LOWEST } from '../../record/versions-and-ids.ts';
-import type { ReplicaSummary } from './session.ts';
+import type { ReplicaSummary } from './merkle-descent-session.ts';
 
 export interface PartitionSnapshot {
   readonly records: PackedGroup;

@@ -1,6 +1,6 @@
 /**
  * Finds the differing records within the segments (ranges of counters) whose digests differ, for one round of a session
- * (session.ts). It uses sketches (rateless invertible Bloom lookup tables, segment-sketch.ts) where plan-diff.ts
+ * (merkle-descent-session.ts). It uses sketches (rateless invertible Bloom lookup tables, segment-sketch.ts) where plan-diff.ts
  * chooses them, and listings of every record's version and hash for the rest. A pure state machine, with these steps:
  *
  *   held, symbols  run the next planned sketch; if it fails, its segments and those of all later sketches are listed

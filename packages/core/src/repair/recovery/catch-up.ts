@@ -6,7 +6,7 @@
  *   open          it differs from the peer's       --> done, once a session has fetched the peer's records
  *   done
  *
- * Times are ticks of the logical clock in recovery-state.ts, which advances whenever one more peer learns of this
+ * Times are ticks of the logical clock in in-sync-state.ts, which advances whenever one more peer learns of this
  * store. A new tick restarts the comparison.
  *
  * Invariant: `doneAt` becomes a tick only when a comparison that began at that tick has covered all of the peer's

@@ -1,7 +1,7 @@
 // Fake recovery ports. Requests are held until a test responds.
 
 import type { VoteNote } from '../../../src/ports/stored/recovery.ts';
-import { type RecoveryPorts, RecoveryState } from '../../../src/repair/recovery/recovery-state.ts';
+import { type RecoveryPorts, RecoveryState } from '../../../src/repair/recovery/in-sync-state.ts';
 
 interface Options {
   readonly self?: string;

@@ -22,8 +22,8 @@ import {
   PEER,
 } from '../../protocol/identity.ts';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.ts';
-import type { AccessMode, ClusterAccess } from './access-mode.ts';
 import { identityOfLogin, type Login } from './login.ts';
+import type { AccessMode, ClusterAccess } from './open-or-token-access.ts';
 import { notSynced } from './token-lease.ts';
 import type { TokenRefusals } from './token-refusals.ts';
 

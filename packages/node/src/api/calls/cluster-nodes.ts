@@ -1,9 +1,9 @@
 /** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
 import { type ErrorShape, MendlogError, toMendlogError, unlessUnreachable } from '@mendlog/core';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
-import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.ts';
+import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute-when-draining.ts';
 import type { ReplicaCalls } from './replica-calls.ts';
 
 export interface AllResponses<Result> {

@@ -1,11 +1,11 @@
 /** Derives the handlers that forward a call from the `route` of its declaration. */
 
 import type { Mutation, Query } from '@mendlog/transport/calls';
-import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import { coordinatorOf } from '../../peers/coordinator-of-partition.ts';
 import { type NamesPartition, partitionIn, type Route } from '../../protocol/call-policy.ts';
 import { originalCallerOf } from '../../protocol/identity.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
-import { rerouted } from '../../quorum/reroute.ts';
+import { rerouted } from '../../quorum/reroute-when-draining.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
 import type { Nodes } from './cluster-nodes.ts';
 import {

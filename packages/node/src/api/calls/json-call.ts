@@ -34,7 +34,7 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> ext
   readonly alsoAt?: Place;
   /** The input field that receives the lines of a plain-text body. Other fields come from the query. */
   readonly linesAs?: string;
-  /** Whether the route addresses a key, and so has `ETag`, `If-Match` and `If-None-Match` (http/entity-tags.ts). */
+  /** Whether the route addresses a key, and so has `ETag`, `If-Match` and `If-None-Match` (http/etag-conditions.ts). */
   readonly hasEntityTag?: true;
   readonly summary: string;
   readonly input: Input;

@@ -4,7 +4,7 @@ import { partitionUpdates } from '../../replica/partition-updates.ts';
 import type { NodeReports } from '../../replica/peer-handlers/status-handlers.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
 import { currentHead } from '../../replica/tails/tails.ts';
-import type { ClusterAccess } from '../access/access-mode.ts';
+import type { ClusterAccess } from '../access/open-or-token-access.ts';
 import { batchHandlers } from './batches/handlers.ts';
 import { type ClusterSources, clusterOnNode } from './cluster/handlers.ts';
 import type { ReplicaHandlers } from './handler-table.ts';

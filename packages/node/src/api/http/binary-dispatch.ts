@@ -7,8 +7,8 @@ import type { TailPacing } from '../../protocol/request-caller.ts';
 import type { Declaration } from '../calls/call-pipeline.ts';
 import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.ts';
 import { errorShapeOf } from '../calls/error-shape.ts';
+import type { GuardedRequest, RequestGuard } from './authenticate-and-rate-limit.ts';
 import { callContext, type ServerContext } from './call-context.ts';
-import type { GuardedRequest, RequestGuard } from './request-guard.ts';
 
 export interface IncomingCall extends CallRequest {
   readonly type: CallType;

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { CallContext } from '../calls/call-pipeline.ts';
-import type { CallerContext } from './request-guard.ts';
+import type { CallerContext } from './authenticate-and-rate-limit.ts';
 
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
 /** The hooks that bound the memory of a connection's unsent responses and tail pages. */

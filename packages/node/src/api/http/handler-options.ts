@@ -1,8 +1,8 @@
 /** The options of a mounted handler. They are checked strictly, because a misspelt one would leave it open. */
 import type { IncomingMessage } from 'node:http';
 import { MendlogError } from '@mendlog/core';
-import type { AccessMode } from '../access/access-mode.ts';
 import type { GrantedAccess } from '../access/login.ts';
+import type { AccessMode } from '../access/open-or-token-access.ts';
 
 /** Decides what the sender of a request may do, usually from a session cookie. It must not read the body. */
 export type Authorize = (

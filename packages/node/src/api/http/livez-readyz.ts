@@ -8,7 +8,7 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isMajorityAlive } from '../../peers/live-majority.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { Authenticator } from '../access/authentication.ts';
 
 const AWAITING = 'waiting for connections with';

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { compressionOf, encodingOf } from '@mendlog/core';
 import type { CallContext } from '../calls/call-pipeline.ts';
 import type { BodyAccount } from '../overload/body-budget.ts';
-import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './content-encodings.ts';
+import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './decompress-body.ts';
 import { type BodyLimits, mediaTypeOf, readBody, unsupported } from './request-body.ts';
 
 /** The state for reading request bodies that all requests of one process share. */

@@ -3,11 +3,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
-import type { AccessMode } from '../access/access-mode.ts';
+import type { AccessMode } from '../access/open-or-token-access.ts';
+import { type GatedExchange, LoginGate } from './authorize-hook.ts';
 import { forbidCaching, isPreflight } from './cors-headers.ts';
 import type { RouteTable } from './find-route.ts';
 import { checkHandlerOptions, type HandlerOptions } from './handler-options.ts';
-import { type GatedExchange, LoginGate } from './login-gate.ts';
 import { refuseSocket } from './malformed-request.ts';
 import { mediaTypeOf } from './request-body.ts';
 import type { RequestRouter } from './request-router.ts';

@@ -9,7 +9,7 @@ import type { Preconditions } from '../calls/condition-headers.ts';
 import { RECORD_OVERHEAD_BYTES } from '../calls/value-sizes.ts';
 import type { BodyAccount } from '../overload/body-budget.ts';
 import { withIdempotencyHeader } from './call-context.ts';
-import { isTagged, serveTagged } from './entity-tags.ts';
+import { isTagged, serveTagged } from './etag-conditions.ts';
 import { decodeSegment, methodNotAllowed, type RouteTable } from './find-route.ts';
 import { hasBody, readJsonBody } from './json-body.ts';
 import { asText, type Exchange, readLogBody, withBodyAccount } from './log-body.ts';

@@ -11,7 +11,7 @@ import { toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { Catalog } from './catalog.ts';
 
 const INTERVAL_MS = 2_000;

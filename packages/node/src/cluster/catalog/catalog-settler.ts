@@ -6,9 +6,9 @@
 import { toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { Catalog } from './catalog.ts';
-import type { PartitionChanges } from './partition-changes.ts';
+import type { PartitionChanges } from './create-trim-drop-partitions.ts';
 
 const INTERVAL_MS = 500;
 /**

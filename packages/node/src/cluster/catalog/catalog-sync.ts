@@ -7,7 +7,7 @@
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import type { EpochBallots } from '@mendlog/core/cluster';
 import type { Log } from '../../common/log.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { Catalog } from './catalog.ts';
 
 const PAGE_ENTRIES = 4096;

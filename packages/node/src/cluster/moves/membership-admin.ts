@@ -20,7 +20,7 @@ import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { isUsableUrl } from '../../peers/epoch-gossip.ts';
-import type { PeerCalls } from '../../peers/peers.ts';
+import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
 import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.ts';
 import type { EpochProposer } from './epoch-proposer.ts';

@@ -12,12 +12,12 @@ import { type ArrivalCursor, chunksOf, decodePacked, MendlogError, type Store } 
 import { idsOf, type Move } from '@mendlog/core/cluster';
 import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
 import type { MembershipView } from '../../peers/membership-view.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.ts';
 import { streamRanges } from '../../repair/anti-entropy/range-streaming.ts';
 import { summariesOf } from '../../repair/anti-entropy/watermark-sync.ts';
 import type { HealingPacer } from '../../repair/copying/healing-pacer.ts';
-import type { Intake } from '../../repair/copying/intake.ts';
+import type { Intake } from '../../repair/copying/receive-repairs.ts';
 import { RecordCopier } from '../../repair/copying/record-copier.ts';
 import type { CatalogSync } from '../catalog/catalog-sync.ts';
 import type { TokenSync } from '../tokens/token-sync.ts';

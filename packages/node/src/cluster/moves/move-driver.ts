@@ -5,7 +5,7 @@
  */
 
 import { advanced, type Membership, type Move, requiredFor, reverted } from '@mendlog/core/cluster';
-import type { Clocks } from '../../peers/clocks.ts';
+import type { Clocks } from '../../peers/clock-skew.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { MemberReport } from '../../protocol/membership-messages.ts';
 import type { EpochProposer } from './epoch-proposer.ts';

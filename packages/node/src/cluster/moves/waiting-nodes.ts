@@ -6,7 +6,7 @@ import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../../common/log.ts';
-import type { PeerCalls } from '../../peers/peers.ts';
+import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 
 const REMEMBERED_MS = 2000;
 const CONNECT_MS = 1000;

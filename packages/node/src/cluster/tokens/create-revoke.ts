@@ -8,7 +8,7 @@ import { decidingRosters, idsOf, type TokenEntry } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { TokenStore } from './token-store.ts';
 
 export interface TokenChangesOptions extends CommonParts<'runtime' | 'peers'> {

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { NodeNotes } from '@mendlog/core';
 import { tokenIdOf } from '@mendlog/core';
 import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core/cluster';
-import type { Clocks } from '../../peers/clocks.ts';
+import type { Clocks } from '../../peers/clock-skew.ts';
 import { isTokenOf } from './token-format.ts';
 
 export interface TokenStoreOptions {

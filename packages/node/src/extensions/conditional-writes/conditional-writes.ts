@@ -19,12 +19,12 @@ import {
 } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import { unlessUnknownCall } from '@mendlog/transport/previous-release';
-import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import { coordinatorOf } from '../../peers/coordinator-of-partition.ts';
 import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
 import type { SnapshotPage, SnapshotRequest } from '../../protocol/snapshot-pages.ts';
-import { rerouted } from '../../quorum/reroute.ts';
+import { rerouted } from '../../quorum/reroute-when-draining.ts';
 import { routeWrites } from '../../quorum/route-writes.ts';
 import type {
   LastRecords,
@@ -36,7 +36,7 @@ import type { OwnedBallot } from './owned-ballot.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 import type { ConditionPeers } from './peer-calls.ts';
-import type { PinnedHeads } from './pinned-heads.ts';
+import type { PinnedHeads } from './pinned-snapshots.ts';
 import type { RegisterSweeper } from './register-sweeper.ts';
 import type { SerialWrites } from './serial-writes.ts';
 import type { SnapshotReads } from './snapshot-reads.ts';

@@ -10,11 +10,11 @@ import {
 import { levelText, majorityOf, type WriteOutcome } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { stateKeyOf } from '../../quorum/key-register.ts';
+import { stateKeyOf } from '../../quorum/compare-and-set-register.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { Idempotency } from '../idempotency/start.ts';
 import type { OwnerPorts } from './owner-ports.ts';
-import type { PinnedHeads } from './pinned-heads.ts';
+import type { PinnedHeads } from './pinned-snapshots.ts';
 import { errorOf, type RegisterStores, written } from './register-stores.ts';
 
 export interface OwnerAdapterOptions

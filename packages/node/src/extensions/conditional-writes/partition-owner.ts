@@ -22,7 +22,7 @@ import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/c
 import { type Caller, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { isReplaced } from '../../quorum/key-register.ts';
+import { isReplaced } from '../../quorum/compare-and-set-register.ts';
 import { OwnedBallot } from './owned-ballot.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 

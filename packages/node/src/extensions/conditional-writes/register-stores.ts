@@ -27,7 +27,7 @@ import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { KEYS_BYTES_MAX } from '../../protocol/packed-writes.ts';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
-import type { RegisterStore } from '../../quorum/key-register.ts';
+import type { RegisterStore } from '../../quorum/compare-and-set-register.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
 export type RegisterStoresParts = Uses<

@@ -19,7 +19,7 @@ import type { Uses } from '../../replica/extension-host.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 import type { ConditionPeers } from './peer-calls.ts';
-import type { PinnedHeads } from './pinned-heads.ts';
+import type { PinnedHeads } from './pinned-snapshots.ts';
 import type { RegisterStores } from './register-stores.ts';
 import type { SharedBallots } from './shared-ballots.ts';
 

@@ -16,7 +16,7 @@ import {
   type RegisterStore,
   replaced,
   stateKeyOf,
-} from '../../quorum/key-register.ts';
+} from '../../quorum/compare-and-set-register.ts';
 import type { RegisterStores, StoreView } from './register-stores.ts';
 import type { SharedBallots } from './shared-ballots.ts';
 

@@ -175,7 +175,7 @@ export class SerialWrites {
   }
 }
 
-/** Hashes a write's keys and values, but not its conditions. For appends, it equals the hash in keyed-appends.ts. */
+/** Hashes a write's keys and values, but not its conditions. For appends, it equals the hash in append-once-per-key.ts. */
 function hashOf(write: PackedGroup): string {
   const parts: Uint8Array[] = [];
   for (const draft of itemsOf(write)) {

@@ -1,6 +1,6 @@
 /**
  * Reads pages of a serial partition as it was at one head. A page is a quorum read without the records above that head,
- * plus those that later writes have replaced (pinned-heads.ts). If the head is no longer pinned, or another node owns the
+ * plus those that later writes have replaced (pinned-snapshots.ts). If the head is no longer pinned, or another node owns the
  * partition, the log must show that no key has been written since.
  */
 import {
@@ -28,7 +28,7 @@ import { cutPage } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { SnapshotPage, SnapshotRequest } from '../../protocol/snapshot-pages.ts';
 import type { LastRecords, LastRecordsRequest, Uses } from '../../replica/extension-host.ts';
-import type { PinnedHeads } from './pinned-heads.ts';
+import type { PinnedHeads } from './pinned-snapshots.ts';
 import type { RegisterStores } from './register-stores.ts';
 
 interface SnapshotParts extends Uses<'records' | 'catalog' | 'clocks'> {

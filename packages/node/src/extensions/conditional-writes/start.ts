@@ -11,7 +11,7 @@ import { ConditionalWrites } from './conditional-writes.ts';
 import { ownerPorts } from './owner-adapter.ts';
 import { PartitionOwners } from './partition-owners.ts';
 import type { conditionCalls } from './peer-calls.ts';
-import { PinnedHeads } from './pinned-heads.ts';
+import { PinnedHeads } from './pinned-snapshots.ts';
 import { RegisterStores } from './register-stores.ts';
 import { RegisterSweeper } from './register-sweeper.ts';
 import { SerialRegisters } from './serial-registers.ts';

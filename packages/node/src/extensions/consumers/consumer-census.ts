@@ -8,9 +8,9 @@ import { CONSUMERS_PARTITION, LIMIT_WARNING_SHARE, type LimitUsage } from '@mend
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { RequestCaller } from '../../protocol/request-caller.ts';
-import { type ConsumerRegistry, RECLAIMED_MAX } from './consumer-registry.ts';
 import { partitionOf } from './consumer-store.ts';
 import type { HeadSources } from './partition-heads.ts';
+import { type ConsumerRegistry, RECLAIMED_MAX } from './serve-leases-and-commits.ts';
 
 interface CensusParts extends HeadSources {
   readonly runtime: Runtime;

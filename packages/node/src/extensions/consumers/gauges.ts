@@ -5,9 +5,9 @@ import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Metric } from '../../api/metrics/metric-text.ts';
 import { RequestCaller } from '../../protocol/request-caller.ts';
-import type { ConsumerRegistry } from './consumer-registry.ts';
 import type { ConsumerState } from './messages.ts';
 import type { HeadSources } from './partition-heads.ts';
+import type { ConsumerRegistry } from './serve-leases-and-commits.ts';
 
 const GAUGES: readonly (readonly [string, string, (consumer: ConsumerState) => number | undefined])[] = [
   ['mendlog_consumer_lag_records', 'Records that a consumer has yet to handle, at most', ({ lag }) => lag],

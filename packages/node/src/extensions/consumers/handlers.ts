@@ -4,9 +4,9 @@
  */
 
 import type { Handlers } from '../../protocol/handler-types.ts';
-import type { ConsumerRegistry } from './consumer-registry.ts';
 import { consumerId } from './consumer-store.ts';
 import type { consumers, leases } from './procedures.ts';
+import type { ConsumerRegistry } from './serve-leases-and-commits.ts';
 
 export interface ConsumerHandlers {
   readonly consumers: Handlers<typeof consumers>;

@@ -6,13 +6,13 @@ import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
 import { ConsumerCensus } from './consumer-census.ts';
-import { ConsumerLimit } from './consumer-limit.ts';
-import { ConsumerRegistry } from './consumer-registry.ts';
 import { consumerGauges } from './gauges.ts';
 import type { ConsumerHandlers } from './handlers.ts';
 import { consumersOnNode } from './handlers.ts';
+import { ConsumerLimit } from './hold-back-retention.ts';
 import { ImportNotices } from './import-notices.ts';
 import type { consumerCalls } from './peer-calls.ts';
+import { ConsumerRegistry } from './serve-leases-and-commits.ts';
 
 export interface Consumers {
   readonly registry: ConsumerRegistry;

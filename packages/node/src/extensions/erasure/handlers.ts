@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
 import { fullName } from '../../api/calls/authorization/tenant-names.ts';
 import type { Nodes } from '../../api/calls/cluster-nodes.ts';
-import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import { coordinatorOf } from '../../peers/coordinator-of-partition.ts';
 import type { CallsOf, Handlers, LocalHandlers, TokenHandlers } from '../../protocol/handler-types.ts';
 import { expectPartition, type Identity } from '../../protocol/identity.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';

@@ -1,11 +1,11 @@
 /**
- * Executes the first use of idempotency keys in batches. Each partition has one register (key-register.ts), whose ballot
+ * Executes the first use of idempotency keys in batches. Each partition has one register (compare-and-set-register.ts), whose ballot
  * covers all of its unused keys. A key then costs one lookup and one put, instead of a ballot of its own:
  *
  *   takeover   start a ballot --> give the unfinished keys of the last batch the state "sending"
  *   batch      find the unused keys --> set them as the register's state --> append --> put the results --> confirm
  *
- * These states sort after those of a key's own ballots (keyed-appends.ts), which therefore start from them.
+ * These states sort after those of a key's own ballots (append-once-per-key.ts), which therefore start from them.
  *
  * Invariant: a record is sent only after its key is in a confirmed batch, and a key's own ballot is used only if the
  * partition's was confirmed after it began. So either a batch's lookup finds the key's ballot, or that ballot finds the
@@ -38,8 +38,13 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
+import {
+  type Ballot,
+  isReplaced,
+  KeyRegister,
+  type RegisterStore,
+} from '../../quorum/compare-and-set-register.ts';
 import type { GroupWriter } from '../../quorum/group-writer.ts';
-import { type Ballot, isReplaced, KeyRegister, type RegisterStore } from '../../quorum/key-register.ts';
 import { coalescingRequests } from '../../quorum/request-coalescer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { RegisterNames } from './key-names.ts';

@@ -7,8 +7,8 @@ import { draftOf, isSerialPartition, LIMITS, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { RegisterStore } from '../../quorum/compare-and-set-register.ts';
 import type { GroupWriter } from '../../quorum/group-writer.ts';
-import type { RegisterStore } from '../../quorum/key-register.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
 interface RecordedDropsParts extends Uses<'catalog' | 'entries' | 'survey'> {

@@ -1,12 +1,12 @@
 /**
- * Stores the compare-and-set registers of idempotency keys (key-register.ts) in internal partitions. Concurrent
+ * Stores the compare-and-set registers of idempotency keys (compare-and-set-register.ts) in internal partitions. Concurrent
  * operations of the same kind are batched into shared requests.
  */
 
 import { cursorPages, draftOf, MendlogError, putKey } from '@mendlog/core';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
+import type { RegisterStore } from '../../quorum/compare-and-set-register.ts';
 import type { GroupWriter } from '../../quorum/group-writer.ts';
-import type { RegisterStore } from '../../quorum/key-register.ts';
 import { coalescingRequests } from '../../quorum/request-coalescer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 

@@ -2,13 +2,13 @@
 
 import { isDraining, type MendlogError } from '@mendlog/core';
 import { sendWithRetries } from '@mendlog/core/quorum';
-import { coordinatorOf } from '../../peers/choose-coordinator.ts';
+import { coordinatorOf } from '../../peers/coordinator-of-partition.ts';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import { isTransient, retriesFor, SENDS_MAX } from '../../quorum/group-writer.ts';
-import { missesLiveReplicas } from '../../quorum/reroute.ts';
+import { missesLiveReplicas } from '../../quorum/reroute-when-draining.ts';
 import type { Uses } from '../../replica/extension-host.ts';
-import type { KeyedAppends } from './keyed-appends.ts';
+import type { KeyedAppends } from './append-once-per-key.ts';
 import type { IdempotencyPeers } from './peer-calls.ts';
 
 interface KeyedRoutes extends Uses<'runtime' | 'placement'> {

@@ -17,7 +17,7 @@ import { heldPartitions } from '../../common/held-partitions.ts';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { HeldBack, HeldByKeys } from '../../protocol/node-status.ts';
 import type { Uses } from '../../replica/extension-host.ts';
-import type { TrimLimit } from '../consumers/consumer-limit.ts';
+import type { TrimLimit } from '../consumers/hold-back-retention.ts';
 import type { RuleEnforcer } from './rule-enforcer.ts';
 
 export interface RetentionWorkerOptions

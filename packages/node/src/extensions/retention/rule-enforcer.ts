@@ -12,7 +12,7 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { type RetentionRule, rulesText } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Uses } from '../../replica/extension-host.ts';
-import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
+import type { ConsumerLimit } from '../consumers/hold-back-retention.ts';
 import type { Clearance, ClearanceRequest, Expiry } from './messages.ts';
 import type { RetentionPeers } from './peer-calls.ts';
 import type { ReplicaUsage } from './replica-usage.ts';

@@ -1,6 +1,6 @@
 /** Computes which records a retention rule expires in each of its partitions. Used by enforcement and by previews. */
 import { type RetentionRule, sizeCuts } from '@mendlog/core/extensions';
-import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
+import type { ConsumerLimit } from '../consumers/hold-back-retention.ts';
 import type { Expiry } from './messages.ts';
 import type { RuleRegistry } from './rule-registry.ts';
 import type { PartitionSize, UsageSurvey } from './usage-survey.ts';

@@ -5,7 +5,7 @@ import type { Handlers } from '../../protocol/handler-types.ts';
 import type { NodeTotals } from '../../protocol/node-status.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
 import type { NodeSettings } from '../../settings/node-settings.ts';
-import type { ConsumerLimit } from '../consumers/consumer-limit.ts';
+import type { ConsumerLimit } from '../consumers/hold-back-retention.ts';
 import { retentionOnNode } from './handlers.ts';
 import type { retentionCalls } from './peer-calls.ts';
 import type { retention } from './procedures.ts';

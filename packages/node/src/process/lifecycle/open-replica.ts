@@ -12,7 +12,7 @@ import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.ts'
 import { type CountingLog, type Log, neverThrowing } from '../../common/log.ts';
 import { parseListen } from '../../common/parse-listen.ts';
 import { DiskMonitor } from '../../peers/disk-monitor.ts';
-import type { PeerCalls } from '../../peers/peers.ts';
+import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 import type { ReplicationObserver } from '../../ports/observer.ts';
 import type { ThreadPool } from '../../ports/thread-pool.ts';
 import { HoldShape } from '../../protocol/hold-messages.ts';

@@ -74,7 +74,7 @@ export interface OfferResponse {
 export const repairCalls = {
   /**
    * Offers records by version, to learn which the replica lacks and reserve those. The `replay` or `fill` that then sends
-   * them ends the reservation. See repair/copying/intake.ts.
+   * them ends the reservation. See repair/copying/receive-repairs.ts.
    */
   offer: mutation(OfferShape).returns<OfferResponse>(),
   /**

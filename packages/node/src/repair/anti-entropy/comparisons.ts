@@ -13,7 +13,7 @@ import {
   summariesAreEqual,
 } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
 import { abortablePeer } from '../copying/abortable-peer.ts';
 import type { RecordCopier } from '../copying/record-copier.ts';

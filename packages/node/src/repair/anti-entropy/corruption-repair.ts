@@ -27,7 +27,7 @@ import { framesOf } from '@mendlog/core/quorum';
 import { counterSpan, type HealingRate } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { PeerConnection } from '../../peers/peers.ts';
+import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
 import { framePages } from './frame-pages.ts';
 

@@ -1,7 +1,7 @@
 /** Reads records from a peer by version, in as many responses as they need. */
 import { decodePacked, itemsOf, LIMITS, MendlogError, type Version } from '@mendlog/core';
 import type { FramesResponse } from '@mendlog/core/quorum';
-import type { PeerConnection } from '../../peers/peers.ts';
+import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 
 /**
  * Yields the peer's records with these versions, a page at a time. `unread` lists those that it holds but cannot read.

@@ -1,6 +1,6 @@
 /**
  * Pauses, resumes and cancels single repair jobs, which also holds or releases the other jobs of their partitions
- * (core's job-holds.ts). Each command takes effect at once, and resolves when it is stored.
+ * (core's paused-job-holds.ts). Each command takes effect at once, and resolves when it is stored.
  */
 import { MendlogError } from '@mendlog/core';
 import {

@@ -18,7 +18,7 @@ import {
 } from '@mendlog/core';
 import { mergeListings } from '@mendlog/core/quorum';
 import { counterSpan, missingVersions, type ProgressReport } from '@mendlog/core/repair';
-import type { PeerConnection } from '../../peers/peers.ts';
+import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 import type { HealingLink } from '../copying/healing-link.ts';
 import { adoptTrim } from './adopt-trim.ts';
 import type { CorruptionRepair } from './corruption-repair.ts';

@@ -1,6 +1,6 @@
 /**
  * Applies holds to this node's repair jobs. A hold stops the repair of a partition after an operator has paused or
- * cancelled one of its jobs, on any node (core's job-holds.ts). This file saves holds, ends them when their partition
+ * cancelled one of its jobs, on any node (core's paused-job-holds.ts). This file saves holds, ends them when their partition
  * is dropped, and notifies the live peers of a change. Heartbeats reach the other peers (repair-pause.ts).
  */
 import type { CatalogEntry } from '@mendlog/core/cluster';

@@ -1,11 +1,11 @@
 /**
  * Pauses all repair jobs, on this node or in the whole cluster. The cluster's pause and the holds on single partitions
- * (core's job-holds.ts) spread with heartbeats. A node that restarts therefore learns of them from the same response
+ * (core's paused-job-holds.ts) spread with heartbeats. A node that restarts therefore learns of them from the same response
  * that marks a peer as alive, before it can repair with that peer.
  */
 import type { PartitionHold } from '@mendlog/core/repair';
 import type { Log } from '../../common/log.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { ClusterPause, Heartbeat } from '../../protocol/heartbeat-messages.ts';
 import type { NodeTotals } from '../../protocol/node-status.ts';
 import type { AntiEntropy } from './anti-entropy.ts';

@@ -1,7 +1,7 @@
 import type { DigestKernel, Store } from '@mendlog/core';
 import type { ProgressReport } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerConnection } from '../../peers/peers.ts';
+import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 import type { HealingLink } from '../copying/healing-link.ts';
 
 /** The two replicas of an anti-entropy session: this node's store, and a connection to its peer. */

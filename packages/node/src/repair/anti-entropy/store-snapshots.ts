@@ -1,6 +1,6 @@
 import { frameVersion, groupValues, itemsOf, type PackedGroup, type Store } from '@mendlog/core';
 import { missingVersions, type PartitionSnapshot } from '@mendlog/core/repair';
-import type { Intake } from '../copying/intake.ts';
+import type { Intake } from '../copying/receive-repairs.ts';
 
 /**
  * Stores partition snapshots. Returns, for each, the number of new records (`added`) and whether all its records were

@@ -8,7 +8,7 @@
 import { type Store, toMendlogError } from '@mendlog/core';
 import { type ReplicaSummary, rememberTheSame, replicaSummary } from '@mendlog/core/repair';
 import type { Log } from '../../common/log.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { adoptTrim } from './adopt-trim.ts';
 
 const PAGE = 10_000;

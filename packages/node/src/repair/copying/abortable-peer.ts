@@ -1,5 +1,5 @@
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { PeerConnection } from '../../peers/peers.ts';
+import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 
 type Send = (input: unknown, options?: CallOptions) => Promise<unknown>;
 

@@ -16,11 +16,11 @@ import {
   packFrames,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerConnection } from '../../peers/peers.ts';
+import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 import type { LinkTraffic } from '../../protocol/history-messages.ts';
 import { ABANDONED_RESERVATIONS_MAX } from '../../protocol/peer-calls/repair-calls.ts';
 import { TYPICAL_RECORD_BYTES } from './healing-pacer.ts';
-import type { Intake } from './intake.ts';
+import type { Intake } from './receive-repairs.ts';
 
 interface HealingLinkOptions {
   readonly runtime: Runtime;

@@ -1,10 +1,10 @@
 /** What all copying of records by a node shares: its intake, with the rate limit and the pacer, and a link to each peer. */
 import { HealingRate } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { HealingLink } from './healing-link.ts';
 import { HealingPacer } from './healing-pacer.ts';
-import { Intake } from './intake.ts';
+import { Intake } from './receive-repairs.ts';
 
 interface RecordCopierOptions extends CommonParts<'runtime' | 'store'> {
   readonly peers: {

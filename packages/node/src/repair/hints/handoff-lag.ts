@@ -3,7 +3,7 @@
  * off, no replica knows of it.
  */
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { HintedHandoff } from './hinted-handoff.ts';
 
 export interface HandoffLagOptions {

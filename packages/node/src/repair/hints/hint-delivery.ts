@@ -1,6 +1,6 @@
 import { encodePacked } from '@mendlog/core';
 import type { PartitionFrame } from '@mendlog/core/repair';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { RecordCopier } from '../copying/record-copier.ts';
 
 /**

@@ -10,12 +10,12 @@ import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repa
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { HealingRecorder } from '../history/healing-recorder.ts';
 import { HintCounts, type HintSummary } from './hint-counts.ts';
 import { HintJoiner } from './hint-joiner.ts';
 import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.ts';
-import { HintReplay, type HintReplayOptions } from './hint-replay.ts';
+import { HintReplay, type HintReplayOptions } from './send-hints-to-target.ts';
 
 export interface HintedHandoffOptions extends HintReplayOptions {
   readonly peers: Pick<Peers, 'self' | 'canStore' | 'onAlive'>;

@@ -8,7 +8,7 @@ import {
   type PartitionCount,
   totalOf,
 } from '@mendlog/core/repair';
-import type { Clocks } from '../../peers/clocks.ts';
+import type { Clocks } from '../../peers/clock-skew.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { HeldHistory } from '../../protocol/history-messages.ts';
 

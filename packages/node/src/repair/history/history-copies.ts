@@ -3,7 +3,7 @@
  * loss of its disk. A node that has restarted may have lost its own entries, so it gets the copies back.
  */
 import { HISTORY_ENTRIES_MAX, type HistoryEntry } from '@mendlog/core/repair';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { HealingRecorder } from './healing-recorder.ts';
 
 const COPIES = 2;

@@ -1,5 +1,5 @@
 /** Records when peers are down, and whether they restarted or were only unreachable. */
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { HealingRecorder } from './healing-recorder.ts';
 
 /** How long after this node's start a peer that has not been seen yet is recorded as down. Nodes start in any order. */

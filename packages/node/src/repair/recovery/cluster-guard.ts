@@ -14,7 +14,7 @@ import {
 } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { newestRecordMs } from '../../peers/newest-record.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
 
 export interface ClusterGuardOptions extends CommonParts<'runtime' | 'log' | 'store'> {

@@ -22,7 +22,7 @@ import {
 import { type Caller, framesOf, requestAbandoned } from '@mendlog/core/quorum';
 import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { PeerCalls } from '../../peers/peers.ts';
+import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
 import type { ReplicaProblem } from '../../protocol/verification-messages.ts';
 import { summariesOf } from '../anti-entropy/watermark-sync.ts';

@@ -6,7 +6,7 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { CatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
 import { CatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
-import { PartitionChanges } from '../../cluster/catalog/partition-changes.ts';
+import { PartitionChanges } from '../../cluster/catalog/create-trim-drop-partitions.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
 import { KeyReads } from '../../quorum/key-reads.ts';
 import { QuorumWrites } from '../../quorum/quorum-writes.ts';

@@ -3,7 +3,7 @@ import { constants, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } fr
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';
-import { decompress } from '../../../src/api/http/content-encodings.ts';
+import { decompress } from '../../../src/api/http/decompress-body.ts';
 import { countIn, JSON_TYPE, MIB, post, storedIn, zstdOfRuns } from '../../support/log-bodies.ts';
 
 const folder = temporaryFolder();

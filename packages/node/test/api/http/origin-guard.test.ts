@@ -4,7 +4,7 @@ import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { OriginGuard, type SiteOptions } from '../../../src/api/http/origin-guard.ts';
+import { OriginGuard, type SiteOptions } from '../../../src/api/http/block-cross-site-requests.ts';
 import { originOf } from '../../../src/common/parse-origin.ts';
 import { rawRequest, sendRaw } from '../../support/raw-http.ts';
 

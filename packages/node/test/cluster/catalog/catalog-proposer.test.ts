@@ -3,7 +3,7 @@
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.ts';
-import { PartitionChanges } from '../../../src/cluster/catalog/partition-changes.ts';
+import { PartitionChanges } from '../../../src/cluster/catalog/create-trim-drop-partitions.ts';
 import { createNode } from '../../../src/process/create-node.ts';
 import type { CatalogRequest, CatalogResponse } from '../../../src/protocol/catalog-messages.ts';
 

@@ -8,7 +8,7 @@ import { TokenStore } from '../../../src/cluster/tokens/token-store.ts';
 import { TokenSync } from '../../../src/cluster/tokens/token-sync.ts';
 import { silentLog } from '../../../src/common/log.ts';
 import { MembershipView } from '../../../src/peers/membership-view.ts';
-import type { Peers } from '../../../src/peers/peers.ts';
+import type { Peers } from '../../../src/peers/peer-heartbeats.ts';
 
 const TOKEN = {
   id: '0'.repeat(12),

@@ -10,7 +10,7 @@ import { tokenHandlers } from '../../../src/api/calls/tokens/handlers.ts';
 import { newToken } from '../../../src/cluster/tokens/token-format.ts';
 import { TokenStore } from '../../../src/cluster/tokens/token-store.ts';
 import { MembershipView } from '../../../src/peers/membership-view.ts';
-import type { Peers } from '../../../src/peers/peers.ts';
+import type { Peers } from '../../../src/peers/peer-heartbeats.ts';
 import { identityOf, OWNER } from '../../../src/protocol/identity.ts';
 import type { RequestCaller } from '../../../src/protocol/request-caller.ts';
 

@@ -11,7 +11,7 @@ import {
 import type { KeyQuery } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PinnedHeads } from '../../../src/extensions/conditional-writes/pinned-heads.ts';
+import { PinnedHeads } from '../../../src/extensions/conditional-writes/pinned-snapshots.ts';
 
 const partition = 'p@serial';
 

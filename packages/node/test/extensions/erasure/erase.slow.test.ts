@@ -16,7 +16,7 @@ import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
 import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.ts';
-import { stateKeyOf } from '../../../src/quorum/key-register.ts';
+import { stateKeyOf } from '../../../src/quorum/compare-and-set-register.ts';
 import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 const SECRET = 'hunter2hunter2';

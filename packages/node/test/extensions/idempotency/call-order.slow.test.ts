@@ -5,7 +5,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { SerialWrites } from '../../../src/extensions/conditional-writes/serial-writes.ts';
-import { KeyedAppends } from '../../../src/extensions/idempotency/keyed-appends.ts';
+import { KeyedAppends } from '../../../src/extensions/idempotency/append-once-per-key.ts';
 import { GroupWriter } from '../../../src/quorum/group-writer.ts';
 
 type Log = Partition<{ n: number; padding?: string }>;

@@ -7,7 +7,7 @@ import { MemoryStore } from '@mendlog/engine/memory-store';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { PeerConnection } from '../../../src/peers/peers.ts';
+import type { PeerConnection } from '../../../src/peers/peer-heartbeats.ts';
 import type { Offer } from '../../../src/protocol/peer-calls/repair-calls.ts';
 import { serveRange, streamRanges } from '../../../src/repair/anti-entropy/range-streaming.ts';
 import { copierOf, fakedRuntime as runtime } from '../../support/record-copier.ts';

@@ -3,8 +3,8 @@
 import { isBroken, linkTo, shownStateOf } from '@mendlog/core/cluster';
 import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Clocks } from '../../../peers/clocks.ts';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Clocks } from '../../../peers/clock-skew.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../../peers/replica-set-cache.ts';
 import type { NodeTotals } from '../../../protocol/node-status.ts';
 import { unacknowledgedLosses } from '../../../repair/loss/merge-losses.ts';

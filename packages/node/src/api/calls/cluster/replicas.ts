@@ -1,7 +1,7 @@
 /** Compares the replicas of all partitions on demand. Fetches only changes and caches the result briefly. */
 
 import type { CommonParts } from '../../../peers/common-parts.ts';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import { type ComparedReplicas, ReplicaTable } from './replica-table.ts';

@@ -1,6 +1,6 @@
 /** Requests healing history data from all nodes, and lists the nodes that do not respond in time. */
 import { MendlogError } from '@mendlog/core';
-import type { PeerCalls, Peers } from '../../../peers/peers.ts';
+import type { PeerCalls, Peers } from '../../../peers/peer-heartbeats.ts';
 import type { HealingHistory } from './history-shapes.ts';
 
 export type Missing = HealingHistory['missing'];

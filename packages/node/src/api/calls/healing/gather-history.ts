@@ -10,7 +10,7 @@ import {
   withSharedDowntimes,
 } from '@mendlog/core/repair';
 import type { CommonParts } from '../../../peers/common-parts.ts';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { LocalHandlers } from '../../../protocol/handler-types.ts';
 import { mergeLosses } from '../../../repair/loss/merge-losses.ts';
 import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.ts';

@@ -2,7 +2,7 @@
 
 import { formatVersion, MendlogError, type StoredHintBatch, unlessUnreachable } from '@mendlog/core';
 import { hintedVersions } from '@mendlog/core/repair';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { HintedHandoff } from '../../../repair/hints/hinted-handoff.ts';
 import type { Nodes } from '../cluster-nodes.ts';

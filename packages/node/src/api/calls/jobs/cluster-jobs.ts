@@ -2,7 +2,7 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers } from '../../../protocol/handler-types.ts';
 import type { ClusterPause } from '../../../protocol/heartbeat-messages.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';

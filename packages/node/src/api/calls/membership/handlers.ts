@@ -6,11 +6,11 @@
 import { MendlogError } from '@mendlog/core';
 import { ALL_GRANTS, idsOf, type Membership, membersOf, requiredFor } from '@mendlog/core/cluster';
 import { type MembershipAdmin, waitingIn } from '../../../cluster/moves/membership-admin.ts';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers } from '../../../protocol/handler-types.ts';
 import { OWNER } from '../../../protocol/identity.ts';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.ts';
-import { rerouted } from '../../../quorum/reroute.ts';
+import { rerouted } from '../../../quorum/reroute-when-draining.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import type { MembershipStatus, membership } from './procedures.ts';
 

@@ -2,7 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import { addressOf } from '../../../common/peer-list.ts';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { MerkleService } from '../../../repair/merkle-view/merkle-service.ts';
 import type { Nodes } from '../cluster-nodes.ts';

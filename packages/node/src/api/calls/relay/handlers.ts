@@ -2,7 +2,7 @@
 
 import { itemsOf } from '@mendlog/transport/items';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
-import type { Peers } from '../../../peers/peers.ts';
+import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers } from '../../../protocol/handler-types.ts';
 import { forwardedFor, type OpenPages, type RequestCaller } from '../../../protocol/request-caller.ts';
 import type { ReplicaHandlers } from '../handler-table.ts';

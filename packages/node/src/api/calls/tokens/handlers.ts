@@ -10,7 +10,7 @@ import type { TokenStore } from '../../../cluster/tokens/token-store.ts';
 import type { TokenSync } from '../../../cluster/tokens/token-sync.ts';
 import type { Handlers } from '../../../protocol/handler-types.ts';
 import type { Identity } from '../../../protocol/identity.ts';
-import type { ClusterAccess } from '../../access/access-mode.ts';
+import type { ClusterAccess } from '../../access/open-or-token-access.ts';
 import type { TokenFacts, tokens } from './procedures.ts';
 
 const OPEN_WARNING =

@@ -40,7 +40,7 @@ import {
   planReplay,
 } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { Peers } from '../../peers/peers.ts';
+import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { recordsIn, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.ts';
 import { isInterruption } from '../copying/interruption.ts';
 import type { RecordCopier } from '../copying/record-copier.ts';

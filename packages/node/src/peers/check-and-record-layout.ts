@@ -18,7 +18,7 @@ import {
 } from '@mendlog/core/cluster';
 import type { Log } from '../common/log.ts';
 import type { StoragePorts } from '../ports/ports.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './peer-heartbeats.ts';
 
 /**
  * Compares the configured layout with the one that the store has recorded, and updates that record. Rejects with

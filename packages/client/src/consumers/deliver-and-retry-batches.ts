@@ -22,7 +22,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connections/node-pool.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ConsumeSettings } from './consume-options.ts';
 import { expectTransient } from './consumer-lease.ts';
 import { type DeadLetter, putDeadLetter } from './dead-letter.ts';

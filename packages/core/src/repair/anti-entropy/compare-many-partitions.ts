@@ -1,6 +1,6 @@
 /**
  * An exchange compares many partitions between two replicas at once, and copies the small ones in full. One session
- * (session.ts) per partition would waste round trips and small flushes. "Here" is the replica that runs the exchange,
+ * (merkle-descent-session.ts) per partition would waste round trips and small flushes. "Here" is the replica that runs the exchange,
  * and "there" is its peer.
  *
  * A pure state machine: the caller performs each step and passes in the result. A round has these steps, and there are
@@ -26,8 +26,8 @@ import { LIMITS } from '../../common/limits.ts';
 import { ROW_BYTES } from '../../digest/kernel.ts';
 import { assert } from '../../errors/assert.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
+import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './merkle-descent-session.ts';
 import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.ts';
-import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.ts';
 
 export interface RaisedMarks {
   readonly partition: string;

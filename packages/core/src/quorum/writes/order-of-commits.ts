@@ -19,6 +19,7 @@ import { MendlogError } from '../../errors/mendlog-error.ts';
 import { lastDeadlineMs } from '../caller.ts';
 import { majorityOf } from '../consistency-levels.ts';
 import type { AssignedHeads } from './assigned-heads.ts';
+import { type Cohort, cohortsOf, partitionsOf, refuseWrite, responseOf } from './cohorts-and-outcomes.ts';
 import {
   type Commit,
   giveVersions,
@@ -27,7 +28,7 @@ import {
   refuseGone,
   refuseUnreachable,
   takeVersionsBack,
-} from './commit.ts';
+} from './commit-and-assign-versions.ts';
 import { CounterRound, type FailedCohort, type HeadsRequest } from './counter-round.ts';
 import {
   ALONE_AFTER_REFUSAL,
@@ -35,7 +36,6 @@ import {
   canUseFastPath,
   FastPathWrite,
 } from './fast-path-write.ts';
-import { type Cohort, cohortsOf, partitionsOf, refuseWrite, responseOf } from './group-commit.ts';
 import type { WritePorts } from './write-ports.ts';
 import { placeAgain } from './write-targets.ts';
 

@@ -1,6 +1,6 @@
 /** Chooses the replica that coordinates a partition's calls, and leads its repairs, purges and retention. */
 import { MendlogError } from '@mendlog/core';
-import type { Peers } from './peers.ts';
+import type { Peers } from './peer-heartbeats.ts';
 import type { Placement } from './replica-set-cache.ts';
 
 /** Returns the partition's coordinator. Throws UNAVAILABLE if no replica is alive. */

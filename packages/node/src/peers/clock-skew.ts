@@ -15,7 +15,7 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.ts';
 import type { ClockNote } from '../protocol/heartbeat-messages.ts';
 import type { MembershipView } from './membership-view.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './peer-heartbeats.ts';
 
 export interface ClocksOptions {
   readonly runtime: Runtime;

@@ -14,10 +14,10 @@ import {
   requestedDelayMs,
 } from '@mendlog/core/quorum';
 import { atIterationEnd, type Batch, SharedCalls } from '@mendlog/transport/shared-calls';
-import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.ts';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { newRetryBudget } from '../connections/retry-budget.ts';
 import { traceOf } from '../tracing.ts';
-import { type AppendRetries, retryPolicyOf } from './append-retries.ts';
+import { type AppendRetries, retryPolicyOf } from './retry-time-and-backoff.ts';
 import { type Outcome, outcomesIn } from './write-request.ts';
 import type { WriteRun } from './write-run.ts';
 

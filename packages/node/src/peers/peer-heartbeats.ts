@@ -1,7 +1,7 @@
 /**
  * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
  *
- * Each peer is in one of two states. How well a live peer works is judged in fitness.ts.
+ * Each peer is in one of two states. How well a live peer works is judged in disk-and-link-health.ts.
  *
  *   down --it responds to a heartbeat, in this node's epoch-------------------------------> alive
  *   alive --its connection closes, it rejects this node, or it is silent for deadAfterMs--> down
@@ -30,12 +30,12 @@ import { PEER_LANES } from '../protocol/call-routing.ts';
 import type { CallsOf } from '../protocol/handler-types.ts';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.ts';
 import type { PeerCallTable, peer as peerProcedures } from '../protocol/peer-procedures.ts';
+import { Fitness } from './disk-and-link-health.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import { callsInEpoch } from './epoch-calls.ts';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.ts';
 import { EraserSupport } from './eraser-support.ts';
 import { FailureDetector, type FailureTimeouts, failureTimeouts } from './failure-detector.ts';
-import { Fitness } from './fitness.ts';
 import { MembershipView } from './membership-view.ts';
 
 export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
@@ -215,7 +215,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /**
    * Picks a live node, unimpaired if possible, for a call that any of them can take. To choose a partition's
-   * coordinator, see choose-coordinator.ts.
+   * coordinator, see coordinator-of-partition.ts.
    */
   firstAlive(nodeIds: readonly string[]): string | undefined {
     return nodeIds.find((nodeId) => this.canStore(nodeId)) ?? nodeIds.find((nodeId) => this.isAlive(nodeId));

@@ -1,6 +1,6 @@
 /** Retries a forwarded call when its node shuts down, so that the restart of a node causes no error for the client. */
 import { type ErrorShape, isDraining, toMendlogError } from '@mendlog/core';
-import type { Peers } from '../peers/peers.ts';
+import type { Peers } from '../peers/peer-heartbeats.ts';
 
 /**
  * The maximum number of times that a call is forwarded. Each stopping node can fail it twice: by rejecting it just

@@ -56,7 +56,7 @@ import { KeyReadBatcher } from './reads/key-read-batcher.ts';
 import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.ts';
 import { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import { PendingWrites } from './writes/pending-writes.ts';
-import { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-time-and-backoff.ts';
+import { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-limits-and-backoff.ts';
 import { SeenCounters } from './writes/seen-counters.ts';
 import { WriteBatcher } from './writes/write-batcher.ts';
 

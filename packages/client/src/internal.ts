@@ -8,5 +8,5 @@ export { checkedPatterns } from './consumers/group-options.ts';
 export { SerialLog } from './reads/serial-log.ts';
 export { stateHome } from './state-home.ts';
 export { appendBatch, appendUnkeyed } from './writes/append-batch.ts';
-export { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-time-and-backoff.ts';
+export { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-limits-and-backoff.ts';
 export { outcomesOf } from './writes/settled-writes.ts';

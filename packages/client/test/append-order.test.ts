@@ -16,7 +16,7 @@ import { SEED } from '@mendlog/test-support/seed';
 import { systemRuntime as runtime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodePool } from '../src/connections/pick-and-pool-nodes.ts';
-import { DEFAULT_RETRIES } from '../src/writes/retry-time-and-backoff.ts';
+import { DEFAULT_RETRIES } from '../src/writes/retry-limits-and-backoff.ts';
 import { SeenCounters } from '../src/writes/seen-counters.ts';
 import { WriteBatcher } from '../src/writes/write-batcher.ts';
 

@@ -16,7 +16,7 @@ import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodePool } from '../src/connections/pick-and-pool-nodes.ts';
-import { DEFAULT_RETRIES } from '../src/writes/retry-time-and-backoff.ts';
+import { DEFAULT_RETRIES } from '../src/writes/retry-limits-and-backoff.ts';
 import { BATCH_BYTES_TARGET } from '../src/writes/run-queue.ts';
 import { SeenCounters } from '../src/writes/seen-counters.ts';
 import { WriteBatcher } from '../src/writes/write-batcher.ts';

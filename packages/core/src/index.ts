@@ -59,6 +59,12 @@ export {
 export { rowCount } from './digest/row-count.ts';
 export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-statuses-and-retryability.ts';
 export {
+  type LostRecord,
+  refuseGap,
+  refuseLoss,
+  type TailGap,
+} from './errors/fail-on-tail-gaps.ts';
+export {
   drainingError,
   type ErrorDetails,
   type ErrorShape,
@@ -69,12 +75,6 @@ export {
   toMendlogError,
   unlessUnreachable,
 } from './errors/mendlog-error.ts';
-export {
-  type LostRecord,
-  refuseGap,
-  refuseLoss,
-  type TailGap,
-} from './errors/missed-records.ts';
 export { causeOf, codeOf, messageOf } from './errors/thrown.ts';
 export { checkCursor } from './ports/arrival-cursor.ts';
 export { ArrivalListeners } from './ports/arrival-listeners.ts';

@@ -1,8 +1,8 @@
 // The positions from which a tail can resume without skipping a record.
 import { describe, expect, test } from 'vitest';
+import { TailGaps } from '../src/tail/detect-tail-gaps.ts';
 import { CHECKPOINTS_MAX, ReplicaComparison } from '../src/tail/replica-comparison.ts';
 import { lowWaterOf, TailCursorTracker } from '../src/tail/tail-cursor.ts';
-import { TailGaps } from '../src/tail/tail-gaps.ts';
 import type { TailEnd } from '../src/tail/tail-messages.ts';
 
 const ALL = ['a', 'b', 'c'];

@@ -16,7 +16,7 @@ import {
 import { type AtomicDrafts, bytesInBatch, SERIAL_BATCH_BYTES_MAX } from '@mendlog/core/extensions';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, type RetryPolicy } from '@mendlog/core/quorum';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { type AppendRetries, retryPolicyOf } from '../writes/retry-time-and-backoff.ts';
+import { type AppendRetries, retryPolicyOf } from '../writes/retry-limits-and-backoff.ts';
 import { withRepeat } from '../writes/settled-writes.ts';
 import type { WriteBatcher } from '../writes/write-batcher.ts';
 import { isOrdered, type WriteHow, type WriteResult } from '../writes/write-run.ts';

@@ -15,7 +15,7 @@ import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { outOfOrder } from './append-order.ts';
 import { type KeyedAppend, KeyedRequests, type Written } from './keyed-requests.ts';
-import { type AppendRetries, retryPolicyOf } from './retry-time-and-backoff.ts';
+import { type AppendRetries, retryPolicyOf } from './retry-limits-and-backoff.ts';
 import type { SeenCounters } from './seen-counters.ts';
 import { withRepeat } from './settled-writes.ts';
 import type { WriteBatcher } from './write-batcher.ts';

@@ -22,7 +22,7 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
 import type { ReroutedWrite } from './rejected-writes.ts';
-import type { AppendRetries } from './retry-time-and-backoff.ts';
+import type { AppendRetries } from './retry-limits-and-backoff.ts';
 import { failAs } from './write-errors.ts';
 
 /** The acknowledgement of a write. */

@@ -14,11 +14,11 @@ export {
   type WriteLevel,
 } from './consistency-levels.ts';
 export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.ts';
-export { KeyReadCoordinator } from './key-reads/key-read-coordinator.ts';
 export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.ts';
 export { failureOf } from './key-reads/key-read-queue.ts';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.ts';
 export { packKeyQueries } from './key-reads/pack-key-queries.ts';
+export { KeyReadCoordinator } from './key-reads/read-and-repair-keys.ts';
 export { mergeListings } from './range-reads/merge-listings.ts';
 export type {
   FramesResponse,
@@ -27,10 +27,10 @@ export type {
   RangeRequest,
   RangeResponse,
 } from './range-reads/range-messages.ts';
-export { RangeReadCoordinator } from './range-reads/range-read-coordinator.ts';
 export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.ts';
 export type { RangeReadResult } from './range-reads/range-read-state.ts';
 export { cutPage, type RangeOutcome } from './range-reads/range-task.ts';
+export { RangeReadCoordinator } from './range-reads/read-and-repair-ranges.ts';
 export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.ts';
 export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replicas-to-read.ts';
 export { canFailOver, isRepeatableWrite } from './retries/can-fail-over.ts';

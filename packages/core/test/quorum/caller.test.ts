@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import { packItems } from '../../src/protocol/packed.ts';
 import type { Caller } from '../../src/quorum/caller.ts';
-import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
+import { KeyReadCoordinator } from '../../src/quorum/key-reads/read-and-repair-keys.ts';
 import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
 import { encodeDraft } from '../../src/record/record.ts';
 import { putKey } from '../../src/record/record-key.ts';

@@ -6,12 +6,12 @@ import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
 import type { Level } from '../../src/quorum/consistency-levels.ts';
 import type { KeyOutcome, KeyReadRequest } from '../../src/quorum/key-reads/key-read-request.ts';
 import type { RangeRequest, RangeResponse } from '../../src/quorum/range-reads/range-messages.ts';
+import type { RangeQuery, RangeReadPorts } from '../../src/quorum/range-reads/range-read-ports.ts';
+import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
 import {
   RangeReadCoordinator,
   type RangeReadRequest,
-} from '../../src/quorum/range-reads/range-read-coordinator.ts';
-import type { RangeQuery, RangeReadPorts } from '../../src/quorum/range-reads/range-read-ports.ts';
-import type { RangeReadResult } from '../../src/quorum/range-reads/range-read-state.ts';
+} from '../../src/quorum/range-reads/read-and-repair-ranges.ts';
 import { type RangeStore, serveRangeRequest } from '../../src/quorum/range-reads/serve-range-request.ts';
 import { frameVersion } from '../../src/record/record.ts';
 import { formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/record/versions-and-ids.ts';

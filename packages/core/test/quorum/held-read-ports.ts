@@ -3,13 +3,13 @@
 import { TAG_BYTES } from '../../src/digest/kernel.ts';
 import type { KeyState } from '../../src/protocol/key-claims.ts';
 import type { PackedGroup } from '../../src/protocol/packed.ts';
-import type { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
 import type {
   KeyReadPorts,
   KeyRequest,
   KeyResponses,
   RoundTimes,
 } from '../../src/quorum/key-reads/key-read-ports.ts';
+import type { KeyReadCoordinator } from '../../src/quorum/key-reads/read-and-repair-keys.ts';
 import { encodeFrame } from '../../src/record/record.ts';
 import { utf8, version } from '../support/bytes.ts';
 

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.ts';
 import { itemsOf } from '../../src/protocol/packed.ts';
 import type { Level } from '../../src/quorum/consistency-levels.ts';
-import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
 import type { KeyOutcome, ReadRepairMode } from '../../src/quorum/key-reads/key-read-request.ts';
+import { KeyReadCoordinator } from '../../src/quorum/key-reads/read-and-repair-keys.ts';
 import { putKey, type RecordKey } from '../../src/record/record-key.ts';
 import { type Held, HeldReadPorts, putFrame, ReadEvents } from './held-read-ports.ts';
 

@@ -5,7 +5,7 @@ import { TAG_BYTES } from '../../src/digest/kernel.ts';
 import type { KeyState } from '../../src/protocol/key-claims.ts';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.ts';
 import type { Level } from '../../src/quorum/consistency-levels.ts';
-import { KeyReadCoordinator } from '../../src/quorum/key-reads/key-read-coordinator.ts';
+import { KeyReadCoordinator } from '../../src/quorum/key-reads/read-and-repair-keys.ts';
 import { AppendDeduplication } from '../../src/quorum/writes/append-deduplication.ts';
 import { WriteCoordinator } from '../../src/quorum/writes/write-coordinator.ts';
 import type { WriteOutcome } from '../../src/quorum/writes/write-request.ts';

@@ -11,7 +11,7 @@
 import { type ArrivalCursor, frameAppendKeyAt, frameHasKey, frameVersion, MendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import { hasVersion, isRun, runsBelow, type VersionRun, withVersion } from './delivered-runs.ts';
-import { TailGaps } from './tail-gaps.ts';
+import { TailGaps } from './detect-tail-gaps.ts';
 import type { TailEnd } from './tail-messages.ts';
 
 /** The part of a cursor that holds its position in one node's store. */

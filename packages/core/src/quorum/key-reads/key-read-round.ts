@@ -1,4 +1,4 @@
-/** The state of a round: a batch of key reads that query the same replicas. key-read-coordinator.ts drives it. */
+/** The state of a round: a batch of key reads that query the same replicas. read-and-repair-keys.ts drives it. */
 
 import { type Caller, lastDeadlineMs } from '../caller.ts';
 import type { Level } from '../consistency-levels.ts';

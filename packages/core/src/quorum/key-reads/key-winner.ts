@@ -3,7 +3,7 @@
 import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.ts';
 import { compareClaims } from '../../record/record-key.ts';
 import { compareVersions, type Version } from '../../record/versions-and-ids.ts';
-import { replicasToRepair } from '../read-repair/replicas-a-get-repairs.ts';
+import { replicasToRepair } from '../read-repair/find-stale-replicas.ts';
 import type { KeyResponses } from './key-read-ports.ts';
 
 /** The newest record of a key among the responses, with a replica that holds it and those that lack it. */

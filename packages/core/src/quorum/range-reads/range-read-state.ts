@@ -14,7 +14,7 @@ import type { RangeReadPorts } from './range-read-ports.ts';
 import { type RangeOutcome, RangeTask } from './range-task.ts';
 import { provenRange } from './serve-range-request.ts';
 
-/** The states of a range read, which range-read-coordinator.ts describes. */
+/** The states of a range read, which read-and-repair-ranges.ts describes. */
 export type Phase = 'page' | 'digests' | 'listings' | 'frames' | 'keys' | 'repair';
 
 export type RangeReadResult =

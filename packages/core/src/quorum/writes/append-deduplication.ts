@@ -29,10 +29,10 @@ import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/re
 import { APPEND_NAMESPACE } from '../../record/record-key.ts';
 import type { Version } from '../../record/versions-and-ids.ts';
 import { acknowledgementsNeeded, type Level, majorityOf, type ReplicaSet } from '../consistency-levels.ts';
-import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.ts';
 import type { KeyQuery } from '../key-reads/key-read-ports.ts';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
 import type { TrimmedAppend } from '../key-reads/key-winner.ts';
+import type { KeyReadCoordinator } from '../key-reads/read-and-repair-keys.ts';
 import { joinGroups } from './join-groups.ts';
 import type { WriteCoordinator } from './write-coordinator.ts';
 import type { WriteRequest } from './write-queue.ts';

@@ -17,7 +17,7 @@ import { atIterationEnd, type Batch, SharedCalls } from '@mendlog/transport/shar
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { newRetryBudget } from '../connections/retry-budget.ts';
 import { traceOf } from '../tracing.ts';
-import { type AppendRetries, retryPolicyOf } from './retry-time-and-backoff.ts';
+import { type AppendRetries, retryPolicyOf } from './retry-limits-and-backoff.ts';
 import { type Outcome, outcomesIn } from './write-request.ts';
 import type { WriteRun } from './write-run.ts';
 

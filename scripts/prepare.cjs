@@ -259,6 +259,7 @@ const commands = {
   'audit-service': (args) => inProcess('examples/audit-service/src/start.ts', args),
   bench: (args) => inProcess('bench/src/main.ts', args),
   chaos: (args) => inProcess('packages/chaos/src/main.ts', args),
+  sim: (args) => inProcess('packages/sim/src/main.ts', args),
   test: (args) => foreground([path.join(__dirname, 'test.mjs'), ...args]),
   check: (args) => foreground([path.join(__dirname, 'test.mjs'), '--static', ...args]),
   build: () => {},

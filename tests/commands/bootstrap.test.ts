@@ -43,13 +43,23 @@ describe('bootstrap', () => {
     }
   });
 
+  test('each npm script that runs Node.js prepares the checkout first, except the version hook', () => {
+    const manifest: { scripts: Record<string, string> } = createRequire(import.meta.url)(
+      '../../package.json',
+    );
+    const direct = Object.entries(manifest.scripts).filter(([, line]) =>
+      /^node (?!scripts\/bootstrap\.cjs )/.test(line),
+    );
+    expect(direct.map(([name]) => name)).toEqual(['version']);
+  });
+
   test('an unknown command gives a one-line error and status 1', () => {
     const { status, stderr } = spawnSync(process.execPath, [`${scripts}/bootstrap.cjs`, 'fly'], {
       encoding: 'utf8',
     });
     expect(status).toBe(1);
     expect(stderr).toBe(
-      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, bench, chaos, test, check, build, docs, notices, pack, release:pack, prepare, format.\n',
+      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, bench, chaos, sim, test, check, build, docs, notices, pack, release:pack, prepare, format.\n',
     );
   });
 });

@@ -30,7 +30,7 @@ const typesRecord = path.join(root, 'node_modules/.mendlog-types');
 const npmRecord = path.join(root, 'node_modules/.package-lock.json');
 const lockFile = path.join(root, '.bootstrap-lock');
 const BUNDLED_PACKAGES = [
-  ...['core', 'merkle', 'query', 'transport', 'storage', 'node', 'client'],
+  ...['core', 'merkle', 'query', 'transport', 'storage', 'engine', 'node', 'client'],
   ...['browser', 'embedded', 'transfer', 'cli', 'testing'],
 ];
 const outputBytesMax = 64 * 1024 * 1024;

@@ -53,6 +53,15 @@ describe('bootstrap', () => {
     expect(direct.map(([name]) => name)).toEqual(['version']);
   });
 
+  test('a build after npm has installed links every workspace package that a bundled one needs', () => {
+    const require = createRequire(import.meta.url);
+    const bundled: string[] = require(`${scripts}/prepare.cjs`).BUNDLED_PACKAGES;
+    const missing = bundled
+      .flatMap((name) => Object.keys(require(`../../packages/${name}/package.json`).dependencies ?? {}))
+      .filter((name) => name.startsWith('@mendlog/') && !bundled.includes(name.slice('@mendlog/'.length)));
+    expect(missing).toEqual([]);
+  });
+
   test('an unknown command gives a one-line error and status 1', () => {
     const { status, stderr } = spawnSync(process.execPath, [`${scripts}/bootstrap.cjs`, 'fly'], {
       encoding: 'utf8',

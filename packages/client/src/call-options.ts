@@ -53,7 +53,7 @@ export interface AppendOptions extends WriteOptions, HeadCondition {
   /**
    * A key of up to 255 characters that makes the append safe to repeat, such as a request ID. For 24 hours by default,
    * calls with the same key, partition and token name store one record and return its version. Reusing a key with a
-   * different value rejects with IDEMPOTENCY_CONFLICT. In a call with several values, each value's key is this key
+   * different value rejects with IDEMPOTENCY_CONFLICT. In `appendAll()`, even of one value, each value's key is this key
    * followed by `#` and the value's index, except in a serial partition, which stores them all or none under this key.
    */
   readonly idempotencyKey?: string | undefined;

@@ -7,7 +7,7 @@ import {
   checkPartitionOptions,
   mergeEntries,
 } from '../../src/cluster/catalog/catalog-entry.ts';
-import { type RetainedRecord, retentionCut } from '../../src/extensions/retention/max-age-and-size-limits.ts';
+import { type RetainedRecord, retentionCut } from '../../src/extensions/retention/per-partition-limits.ts';
 import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.ts';
 import { version } from '../support/bytes.ts';
 

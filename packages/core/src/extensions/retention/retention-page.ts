@@ -7,7 +7,7 @@ import { versionsOfEntries } from '../../protocol/listing.ts';
 import { majorityOf } from '../../quorum/consistency-levels.ts';
 import { decodeFrame, frameIsEraser, frameIsTombstone } from '../../record/record.ts';
 import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../../record/versions-and-ids.ts';
-import { NO_RECORDS, retentionCut, segmentCut, sumOf, type Uncounted } from './max-age-and-size-limits.ts';
+import { NO_RECORDS, retentionCut, segmentCut, sumOf, type Uncounted } from './per-partition-limits.ts';
 
 /** Records per page. A page fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;

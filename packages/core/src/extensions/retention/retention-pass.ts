@@ -11,7 +11,7 @@ import type { Store } from '../../ports/store.ts';
 import type { Retention } from '../../ports/stored/catalog.ts';
 import { findErasers } from './count-erasers.ts';
 import { countTombstones } from './count-tombstones.ts';
-import { minus, NO_RECORDS, sumOf, type Uncounted } from './max-age-and-size-limits.ts';
+import { minus, NO_RECORDS, sumOf, type Uncounted } from './per-partition-limits.ts';
 import { type RetentionPage, retentionPage, syncedWith } from './retention-page.ts';
 
 export interface RetentionPassPorts {

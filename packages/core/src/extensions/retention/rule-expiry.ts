@@ -12,7 +12,7 @@ import {
   versionAfter,
 } from '../../record/versions-and-ids.ts';
 import { findErasers } from './count-erasers.ts';
-import { sumOf } from './max-age-and-size-limits.ts';
+import { sumOf } from './per-partition-limits.ts';
 
 type Reads = Pick<Store, 'erasers' | 'list' | 'readRange' | 'usage'>;
 

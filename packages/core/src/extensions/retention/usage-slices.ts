@@ -5,7 +5,7 @@ import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.ts'
 import { readFrame } from '../../record/record.ts';
 import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/versions-and-ids.ts';
 import { findErasers } from './count-erasers.ts';
-import { sumOf } from './max-age-and-size-limits.ts';
+import { sumOf } from './per-partition-limits.ts';
 
 type Reads = Pick<Store, 'erasers' | 'summary' | 'readRange' | 'usage'>;
 

@@ -27,6 +27,7 @@ import {
 const secret = 'a secret for the tests of ingest';
 const folder = temporaryFolder();
 const { log, warnings } = recordingLog();
+const loadedMs = performance.now();
 let node: MendlogNode;
 let gateway: Gateway;
 let url: string;
@@ -316,7 +317,11 @@ describe('ingest: OTLP', () => {
       field(1, varint(1, '1'), field(2, 'event 1: it exceeds the limit of 8388608 bytes or 1048576 values')),
     );
     expect(stored).toHaveLength(1);
-    expect(warnings.filter((message) => message === 'rejected log events')).toHaveLength(1);
+    const logged = warnings.filter((message) => message === 'rejected log events').length;
+    expect(logged).toBeGreaterThan(0);
+    expect(logged, 'at most one in ten seconds').toBeLessThanOrEqual(
+      1 + (performance.now() - loadedMs) / 10_000,
+    );
   });
 
   test('otlp: a long record is stored as several', async () => {

@@ -1,8 +1,17 @@
 // When a corrupt record counts as lost. recovery.slow.test.ts covers the repair on real nodes.
-import type { Store } from '@mendlog/core';
+import type { DamagedBlock, Store } from '@mendlog/core';
 import { version } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
 import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.ts';
+
+const blockOf = (counter: number): DamagedBlock => ({
+  partition: 'p',
+  id: `block ${counter}`,
+  records: 1,
+  counters: { from: counter, to: counter },
+  written: undefined,
+  versions: () => [version(counter)],
+});
 
 test.each([
   { trimmedTo: 0, lost: 2 },
@@ -14,7 +23,9 @@ test.each([
     const state = { nowMs: 1, trimmedTo: 0 };
     const warnings: number[] = [];
     const integrity = {
-      damaged: () => [{ partition: 'p', versions: [version(5), version(9)] }],
+      damagedBlocks: () => [5, 9].filter((counter) => counter > state.trimmedTo).map(blockOf),
+      suspectPartitions: () => [],
+      missingFiles: () => [],
       rememberDamaged: async () => {},
     };
     const store = { trimmedTo: () => state.trimmedTo, integrity } as unknown as Store;
@@ -22,7 +33,6 @@ test.each([
     const records = new CorruptionRepair({
       runtime: { now: () => state.nowMs, setInterval() {} },
       store,
-      integrity,
       rate: { waitMs: () => 0 },
       onPass() {},
       peers: { self: 'a', onAlive() {} },

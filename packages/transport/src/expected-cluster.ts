@@ -5,6 +5,8 @@
  * - At first, it takes the cluster behind a majority of the addresses that it was given, or the only one that responds.
  * - It follows a replacement, as after a restore, once no known address leads to its cluster. The new cluster must be
  *   behind most of the given addresses, or consist of former members at their addresses.
+ * - A cluster that had a member's address while most members responded must also have most of the members' addresses.
+ *   Otherwise a short outage would pass a process that was given only that address to the stranger.
  *
  * Example: a client is given A, B and C, and the whole cluster stops. A member of another three-node cluster starts at
  * C's address, and is refused. A cluster that is then founded at the addresses of A and B is followed.
@@ -55,6 +57,8 @@ export class ExpectedCluster {
   #label: ClusterLabel | undefined;
   /** Whether a majority of the given addresses has ever led to the cluster, or been listed by it. */
   #isConfirmed = false;
+  /** The founders of the clusters that had a member's address while most members responded. */
+  readonly #strangers = new Set<string>();
   #isSettled = false;
   #isClosed = false;
   #timer: Timer | undefined;
@@ -138,10 +142,17 @@ export class ExpectedCluster {
     this.#isConfirmed ||= hasGivenMajority([...own, ...all.filter(({ isListed }) => isListed)], all);
     const isReachable =
       own.length > 0 || all.some(({ isReached, label }) => isReached && label === undefined);
-    const rival = groupsOf(all.filter((one) => !own.includes(one))).find(({ label, sightings }) => {
+    const others = groupsOf(all.filter((one) => !own.includes(one)));
+    if (this.#isConfirmed && hasMemberMajority(own, all))
+      for (const { label, sightings } of others)
+        if (sightings.some(isMemberAddress))
+          for (const founder of label.founders) this.#strangers.add(founder);
+    const rival = others.find(({ label, sightings }) => {
       if (isLoneFounder(label) && latest.epoch > 0 && latest.size > 1) return false;
+      const isStranger =
+        label.founders.some((founder) => this.#strangers.has(founder)) && !hasMemberMajority(sightings, all);
       // The first choice may have been a stranger that was the only one to respond.
-      if (hasGivenMajority(sightings, all)) return !isReachable || !this.#isConfirmed;
+      if (!isStranger && hasGivenMajority(sightings, all)) return !isReachable || !this.#isConfirmed;
       const members = sightings.filter(({ hasMemberId }) => hasMemberId);
       return (
         !isReachable && members.length >= label.size && givenIn(all).some((one) => members.includes(one))
@@ -184,6 +195,14 @@ function givenIn(all: readonly Sighting[]): readonly Sighting[] {
 function hasGivenMajority(some: readonly Sighting[], all: readonly Sighting[]): boolean {
   const given = givenIn(all);
   return 2 * given.filter((one) => some.includes(one)).length > given.length;
+}
+
+function isMemberAddress({ isListed, hasMemberId }: Sighting): boolean {
+  return isListed === true || hasMemberId === true;
+}
+
+function hasMemberMajority(some: readonly Sighting[], all: readonly Sighting[]): boolean {
+  return 2 * some.filter(isMemberAddress).length > all.filter(isMemberAddress).length;
 }
 
 function leadingTo(cluster: ClusterLabel | undefined, all: readonly Sighting[]): Sighting[] {

@@ -6,9 +6,9 @@ import { systemRuntime } from '../src/system-runtime.ts';
 /**
  * Returns the cluster that is expected after some states of the network, each of which lasts long. A state has a letter
  * for each address: A and B are clusters of three nodes, S is a single node, `-` is down, `0` is an empty node, and `o`
- * names no cluster. The addresses before the bar were given.
+ * names no cluster. The addresses before the bar were given, and the first `unlisted` are not those of members.
  */
-function clusterAfter(states: readonly string[], { isListed = true } = {}): string | undefined {
+function clusterAfter(states: readonly string[], { isListed = true, unlisted = 0 } = {}): string | undefined {
   let sightings: Sighting[] = [];
   const expected = new ExpectedCluster({ runtime: systemRuntime, sightings: () => sightings, onChosen() {} });
   for (const state of states) {
@@ -17,8 +17,8 @@ function clusterAfter(states: readonly string[], { isListed = true } = {}): stri
       url: `address ${i}`,
       isGiven: i < given,
       isReached: letter !== '-',
-      isListed,
-      hasMemberId: true,
+      isListed: isListed && i >= unlisted,
+      hasMemberId: i >= unlisted,
       label: '-o'.includes(letter)
         ? undefined
         : { founders: letter === '0' ? [] : [letter], size: letter === 'S' ? 1 : 3, epoch: 0 },
@@ -54,6 +54,23 @@ test.each([
   ['S--|', 'S'],
 ])('expected cluster: after A, %s leads to %s', (state, cluster) => {
   expect(clusterAfter([state.replaceAll(/[^|]/g, 'A'), state])).toBe(cluster);
+});
+
+test.each([
+  [['B|AA', 'B|--'], 'A'],
+  [['B|AA', 'B|--', 'B|AA'], 'A'],
+  [['B|AA', 'B|B-'], 'B'],
+  [['B|A-', 'B|--'], 'B'],
+  [['B|AA', 'C|--'], 'C'],
+])(
+  'expected cluster: a stranger beside a working cluster needs most of its addresses: %s',
+  (states, cluster) => {
+    expect(clusterAfter(['A|AA', ...states])).toBe(cluster);
+  },
+);
+
+test("expected cluster: an address that is not a member's may move to a cluster that runs beside the old one", () => {
+  expect(clusterAfter(['A|AAA', 'B|AAA', 'B|---'], { unlisted: 1 })).toBe('B');
 });
 
 test('expected cluster: a stranger that was the only one to respond gives way to the majority', () => {

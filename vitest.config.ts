@@ -10,7 +10,7 @@ import { sourceOf, testFiles, tiersOf } from './tests/tiers.ts';
 const NEEDS_OWN_PROCESS =
   /setGlobal|setFlagsFromString|runSeed|syncBuiltinESMExports|memoryUsage|getActiveResourcesInfo/;
 
-/** vi.mock() reaches only the modules that Vite has transformed. */
+/** vi.mock() reaches only the modules that Vite has transformed, which for these files are those of their package. */
 const MOCKS_MODULES = /vi\.(mock|doMock|resetModules)\(/;
 
 /** Node.js loads the sources faster than Vite transforms them. */
@@ -57,7 +57,13 @@ const projects: TestProjectInlineConfiguration[] = [
   { test: { ...EXTERNAL, name: 'external', include: system, testTimeout: 180_000 } },
   { test: { ...COMMON, name: 'isolated', include: isolated } },
   { test: { ...EXTERNAL, name: 'long', include: long, testTimeout: 600_000 } },
-  { test: { ...COMMON, name: 'mocking', include: mocking, server: {} } },
+  ...Array.from(
+    Map.groupBy(mocking, (file) => file.split('/')[1]),
+    ([name, include]) => {
+      const external = [new RegExp(`/packages/(?!${name}/)[^/]+/src/`)];
+      return { test: { ...COMMON, name: `mocking ${name}`, include, server: { deps: { external } } } };
+    },
+  ),
   { test: { ...COMMON, name: 'shared', include: shared, isolate: false } },
   // This file pauses nodes for just under a limit, so it runs alone: the load of another file would lengthen the pauses.
   { test: { ...COMMON, name: 'timed', include: timed, sequence: { groupOrder: 2 } } },

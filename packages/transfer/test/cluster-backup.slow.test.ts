@@ -109,8 +109,13 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await expect(restoreCluster(target.client, { from: folder.path })).rejects.toMatchObject({
     code: 'PARTITION_EXISTS',
   });
+  // An export has its partition's options, of which one node cannot keep these two.
+  const onOneNode = (text: string) =>
+    text
+      .replace('"replicationFactor":3,"consistency":"TWO"', '"consistency":"ALL"')
+      .replace('"python"}}}', '"python"},"replicationFactor":1}}');
   for (const name of ['orders', 'keys', 'empty'])
-    expect(await exported(target.client, name)).toBe(await exported(client, name));
+    expect(await exported(target.client, name)).toBe(onOneNode(await exported(client, name)));
   expect(await target.client.partition('orders').details()).toMatchObject({
     ...settings,
     consistency: 'ALL',

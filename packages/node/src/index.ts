@@ -33,7 +33,7 @@ export type {
 } from './api/http/server.ts';
 export { clusterSecret, DEVELOPMENT_SECRET, peerToken } from './common/cluster-secret.ts';
 export { type Log, silentLog } from './common/log.ts';
-export { parseListen } from './common/parse-listen.ts';
+export { parseListen } from './common/parse-addresses.ts';
 export type { ConsumerState } from './extensions/consumers/messages.ts';
 export type { Erasure, WipeStatus } from './extensions/erasure/messages.ts';
 export type { RetentionPreview } from './extensions/retention/procedures.ts';

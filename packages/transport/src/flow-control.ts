@@ -2,7 +2,8 @@
  * Credit-based flow control for subscriptions: the consumer grants bytes and the server spends them. The
  * server overdraws by at most one item, then waits for more credit.
  */
-import { LIMITS } from '@mendlog/core';
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { ITEM_OVERHEAD_BYTES } from './messages.ts';
 
 /**
  * The server's credit balance for one subscription. It is capped at `subscriptionBytesMax`, however much is granted.
@@ -62,4 +63,34 @@ export class CreditWindow {
     this.#grant(this.#consumedBytes);
     this.#consumedBytes = 0;
   }
+}
+
+interface Sending {
+  readonly credits: Credits;
+  /** Aborts when the subscription is cancelled. */
+  readonly signal: AbortSignal;
+  /** Sends one item, and returns the size of its message in bytes. */
+  readonly send: (item: unknown) => number;
+}
+
+/** Sends a generator's items until it ends or the signal aborts. Rejects with any error that the generator throws. */
+export async function sendItems(produced: unknown, { credits, signal, send }: Sending): Promise<void> {
+  if (!isAsyncIterable(produced))
+    throw new MendlogError('INTERNAL', 'a subscription must be an async generator');
+  const iterator = produced[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      await credits.available(signal);
+      if (signal.aborted) return;
+      const next = await iterator.next();
+      if (next.done === true || signal.aborted) return;
+      credits.spend(send(next.value) + ITEM_OVERHEAD_BYTES);
+    }
+  } finally {
+    await iterator.return?.();
+  }
+}
+
+function isAsyncIterable(produced: unknown): produced is AsyncIterable<unknown> {
+  return typeof produced === 'object' && produced !== null && Symbol.asyncIterator in produced;
 }

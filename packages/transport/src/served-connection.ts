@@ -4,7 +4,7 @@ import { CLUSTER_ID } from './cluster-label.ts';
 import type { FaultReason } from './connection-faults.ts';
 import { type Grant, isWithin } from './connection-limits.ts';
 import { Deadlines } from './deadlines.ts';
-import { Credits } from './flow-control.ts';
+import { Credits, sendItems } from './flow-control.ts';
 import { Link } from './link/link.ts';
 import {
   type CallMessage,
@@ -23,7 +23,6 @@ import {
   NOTICE_ID,
 } from './protocol.ts';
 import type { Runtime, Timer } from './runtime.ts';
-import { sendItems } from './send-subscription-items.ts';
 import type { Lane, MessageSocket, SocketEvents } from './socket.ts';
 
 /** Resolves to the response or, for a subscription, to an async iterable of items. */

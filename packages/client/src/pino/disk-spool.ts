@@ -14,7 +14,7 @@ import { join, resolve } from 'node:path';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { stateHome } from '../state-home.ts';
-import { countRow, hexOf, type Line, lineRows, readRows } from './spool-rows.ts';
+import { countRow, type Line, lineRows, readRows } from './spool-rows.ts';
 import { hashOf, type Tenant } from './tenant.ts';
 
 interface AdoptedFile {
@@ -49,7 +49,7 @@ export class Spool {
   readonly #destination: string;
   readonly #warn: (message: string) => void;
   readonly #host = hashOf(hostname());
-  readonly #owner = `${this.#host}-${process.pid}-${hexOf(systemRuntime.randomBytes(4))}`;
+  readonly #owner = `${this.#host}-${process.pid}-${systemRuntime.randomBytes(4).toHex()}`;
   /** The files that this process owns, by ID: the append key of the first line. `end` is the offset after the last. */
   readonly #files = new Map<string, { readonly end: number; readonly count: number }>();
   #tenant: Tenant | undefined;

@@ -23,7 +23,7 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { settled } from '../writes/settled-writes.ts';
 import type { WriteResult } from '../writes/write-run.ts';
 import { RENEW_MS, type Spool } from './disk-spool.ts';
-import { hexOf, type Line } from './spool-rows.ts';
+import type { Line } from './spool-rows.ts';
 import type { Tenant } from './tenant.ts';
 
 export interface LineShipperOptions {
@@ -118,7 +118,7 @@ export class LineShipper {
   #enqueue(line: Line): void {
     const bytes = bytesOf([line]);
     if (this.#open === undefined || this.#open.bytes + bytes > LIMITS.batchBytesTarget)
-      this.#open = { batch: { id: hexOf(line.key), lines: [], isAdopted: false, unsaved: [] }, bytes: 0 };
+      this.#open = { batch: { id: line.key.toHex(), lines: [], isAdopted: false, unsaved: [] }, bytes: 0 };
     const { batch } = this.#open;
     batch.lines.push(line);
     batch.unsaved.push(line);

@@ -28,7 +28,7 @@ const COUNT_DIGITS = 8;
 const USUAL_ROW_LENGTH = 150;
 
 export function lineRows(lines: readonly Line[]): Buffer {
-  return Buffer.from(lines.map(({ bytes, key }) => `\n${rowOf(`${hexOf(key)} ${bytes}`)}`).join(''));
+  return Buffer.from(lines.map(({ bytes, key }) => `\n${rowOf(`${key.toHex()} ${bytes}`)}`).join(''));
 }
 
 /** Has the same length for any count. */
@@ -60,10 +60,6 @@ export function readRows(text: string): SpoolContent {
   // A write that was interrupted has cut off a line that no count includes.
   const isCutOff = corruptRows > 0 && text.length - text.lastIndexOf('\n') > countRow(0).length;
   return { lines, lost: Math.max(count - lines.length, Number(isCutOff)), isEstimate: false };
-}
-
-export function hexOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('hex');
 }
 
 function rowOf(text: string): string {

@@ -1,8 +1,16 @@
 /** Adapts a custom engine to the Store that a node runs on. */
 
-import { ArrivalListeners, type EngineStore, MendlogError, type Store, WriteHooks } from '@mendlog/core';
+import {
+  ArrivalListeners,
+  type EngineStore,
+  type FingerprintSource,
+  MendlogError,
+  type PartitionSummary,
+  type Store,
+  WriteHooks,
+} from '@mendlog/core';
+import { add48, low48, RecentFingerprints, watermarkHash } from '@mendlog/storage/formats';
 import { completeIntegrity, NO_HANDOVER, readErasers, usageFromSummary } from './store-defaults.ts';
-import { SummaryFingerprints } from './summary-fingerprints.ts';
 
 /**
  * Wraps an engine, adding defaults for the optional members that it lacks. The wrapper forwards every call, so the
@@ -110,4 +118,42 @@ export function completeStore(store: EngineStore): Store {
 
 function refuse(why: string): never {
   throw new MendlogError('BAD_REQUEST', `the storage engine ${why}`);
+}
+
+/** Fingerprints for a storage engine that does not maintain its own. */
+class SummaryFingerprints implements FingerprintSource {
+  readonly #store: EngineStore;
+  readonly #recent = new RecentFingerprints();
+
+  constructor(store: EngineStore) {
+    this.#store = store;
+  }
+
+  committed(partitions: Iterable<string>): void {
+    for (const partition of partitions) this.#recent.add(this.current(partition) ?? 0);
+  }
+
+  current(partition: string): number | undefined {
+    const summary = this.#store.summary(partition);
+    return summary === undefined ? 0 : fingerprintOf(summary);
+  }
+
+  unknown(fingerprints: Iterable<number>): Set<number> {
+    const unknown = this.#recent.unknown(fingerprints);
+    if (unknown.size > 0)
+      for (const summary of this.#store.partitions()) unknown.delete(fingerprintOf(summary) ?? 0);
+    return unknown;
+  }
+}
+
+function fingerprintOf({
+  partition,
+  root,
+  trimmedTo,
+  cleanedTo,
+  purgedTo,
+  retried,
+}: PartitionSummary): number | undefined {
+  if (cleanedTo < trimmedTo) return undefined;
+  return add48(low48(root, 0), watermarkHash({ name: partition, trimmedTo, purgedTo, retriedTag: retried }));
 }

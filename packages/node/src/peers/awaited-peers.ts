@@ -8,8 +8,7 @@
 import { isBroken, linkTo } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.ts';
-import { isMajorityAlive } from './live-majority.ts';
-import type { Peers } from './peer-heartbeats.ts';
+import { isMajorityAlive, type Peers } from './peer-heartbeats.ts';
 
 /** Twice the time for which Kubernetes caches a name. A link that is still down then is taken to be blocked. */
 const PEER_WAIT_MS_MAX = 60_000;

@@ -597,3 +597,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 function warningOf(refusal: MendlogError): string {
   return refusal.code === 'UNAUTHORIZED' ? SECRETS_DIFFER : refusal.message;
 }
+
+/** Whether this process is in contact with a majority of these nodes. A node counts itself. */
+export function isMajorityAlive(peers: Pick<Peers, 'isAlive'>, nodeIds: readonly string[]): boolean {
+  return nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length >= majorityOf(nodeIds.length);
+}

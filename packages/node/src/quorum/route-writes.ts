@@ -181,13 +181,9 @@ export async function splitByNode<Item, Result>(
   for (let index = 0; index < items.length; index++) {
     const item = items[index] as Item;
     try {
-      const node = routes.nodeOf(item);
-      const part = byNode.get(node);
-      if (part === undefined) byNode.set(node, { items: [item], indexes: [index] });
-      else {
-        part.items.push(item);
-        part.indexes.push(index);
-      }
+      const part = byNode.getOrInsertComputed(routes.nodeOf(item), () => ({ items: [], indexes: [] }));
+      part.items.push(item);
+      part.indexes.push(index);
     } catch (thrown) {
       results[index] = routes.unrouted(thrown);
     }

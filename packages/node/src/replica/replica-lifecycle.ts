@@ -1,8 +1,8 @@
 /** Starts a replica, joins it to its cluster, and shuts it down. Each stage uses only earlier stages. */
 
 import { majorityOf } from '@mendlog/core/quorum';
-import { awaitAdmission, removedError } from '../peers/await-admission.ts';
 import { checkLayout } from '../peers/check-and-record-layout.ts';
+import { awaitAdmission, removedError } from '../peers/peer-admission.ts';
 import type { PeerCalls } from '../peers/peer-heartbeats.ts';
 import { findLost } from '../quorum/find-lost.ts';
 import { loadFrames } from '../quorum/load-frames.ts';

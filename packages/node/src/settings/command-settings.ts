@@ -3,7 +3,7 @@
  * at all.
  */
 import { z } from 'zod';
-import { parseListen } from '../common/parse-listen.ts';
+import { parseListen } from '../common/parse-addresses.ts';
 import { integer, parsedBy, setting, text } from './setting.ts';
 
 /** The demo uses seven more ports after the base port. */

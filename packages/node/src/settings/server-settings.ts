@@ -2,8 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { z } from 'zod';
-import { parseNetwork } from '../common/parse-network.ts';
-import { originOf } from '../common/parse-origin.ts';
+import { originOf, parseNetwork } from '../common/parse-addresses.ts';
 import {
   integer,
   type OptionsOf,

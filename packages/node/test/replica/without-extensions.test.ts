@@ -15,7 +15,7 @@ import { OriginGuard } from '../../src/api/http/block-cross-site-requests.ts';
 import { RouteTable } from '../../src/api/http/find-route.ts';
 import { createHttpServer } from '../../src/api/http/server.ts';
 import { AdmissionControl } from '../../src/api/overload/admission-control.ts';
-import { parseListen } from '../../src/common/parse-listen.ts';
+import { parseListen } from '../../src/common/parse-addresses.ts';
 import type { NodeOptions } from '../../src/process/config/node-options.ts';
 import { openNodeStore } from '../../src/process/lifecycle/node-store.ts';
 import { openReplica } from '../../src/process/lifecycle/open-replica.ts';

@@ -24,9 +24,8 @@ export class GenerationIndex {
     const keys = [origin, main.saved.id, ...head, ...head.slice(-1).map(asLongest)];
     for (const { path, content } of files) keys.push(unpacked(path), content ? wholeKey(content) : path);
     for (const key of keys) {
-      const generations = this.#byKey.get(key);
-      if (generations === undefined) this.#byKey.set(key, [generation]);
-      else if (generations.at(-1) !== generation && generations.push(generation) > PER_KEY_MAX)
+      const generations = this.#byKey.getOrInsert(key, []);
+      if (generations.at(-1) !== generation && generations.push(generation) > PER_KEY_MAX)
         generations.shift();
     }
   }

@@ -8,7 +8,7 @@ import type { Loss } from '../../losses.ts';
 import { Action, FailureNote } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { LossNotice } from '../loss/loss-notice.tsx';
-import { useDeepVerification } from './use-deep-verification.ts';
+import { useDeepVerification } from './use-verification.ts';
 import { contradicts, describeVerification, type Verdict, type Verification } from './verdict.ts';
 
 const SIGNS = { good: '✓', warn: '!', bad: '!', neutral: '…' } as const;

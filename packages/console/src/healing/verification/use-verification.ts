@@ -2,8 +2,11 @@
  * Tracks whether the replicas are equal. It polls the times at which the nodes last verified each partition, which is
  * cheap, and requests a comparison of the replicas only while those times leave a doubt.
  */
+
+import { cursorPages } from '@mendlog/core';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api, type Responses } from '../../api.ts';
+import { type Failure, failureOf } from '../../failure.ts';
 import { useLive } from '../../live.ts';
 import { COMPARING, isSuperseded, type Verdict, type Verification, verdictOf } from './verdict.ts';
 
@@ -74,4 +77,40 @@ export function useVerification(health: Health) {
   const verification = isOutdated ? 'pending' : found;
   const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
   return { status, found, verdict, down, isPaused, verify, failure };
+}
+
+interface DeepState {
+  readonly isRunning: boolean;
+  readonly progress?: Verification['deep'];
+  readonly failure?: Failure;
+}
+
+/**
+ * Runs a deep verification, which checks the stored bytes on every replica. The nodes read only while they are asked to
+ * continue, so leaving the page stops it.
+ */
+export function useDeepVerification(finished: (result: Verification) => void) {
+  const [state, setState] = useState<DeepState>({ isRunning: false });
+  const { isRunning } = state;
+  useEffect(() => {
+    if (!isRunning) return;
+    let isOver = false;
+    // A response may arrive between a click on Cancel and the cleanup below.
+    const update = (next: DeepState) => setState((last) => (last.isRunning ? next : last));
+    const run = async () => {
+      const results = cursorPages((cursor) => api().proof.verify.query({ deep: true, waitMs: 0, cursor }));
+      for await (const result of results) {
+        if (isOver) return;
+        update({ isRunning: result.next !== undefined, progress: result.deep });
+        if (result.next === undefined) finished(result);
+      }
+    };
+    run().catch((thrown: unknown) => {
+      if (!isOver) update({ isRunning: false, failure: failureOf(thrown) });
+    });
+    return () => {
+      isOver = true;
+    };
+  }, [isRunning]);
+  return { ...state, toggle: () => setState({ isRunning: !isRunning }) };
 }

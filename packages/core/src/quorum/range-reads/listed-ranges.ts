@@ -190,9 +190,7 @@ export class ListedRanges {
           const name = formatVersion(version);
           const frame = shown.get(name);
           if (frame === undefined) continue;
-          const frames = lacking.get(node);
-          if (frames === undefined) lacking.set(node, new Map([[name, frame]]));
-          else frames.set(name, frame);
+          lacking.getOrInsertComputed(node, () => new Map()).set(name, frame);
         }
       }
     }

@@ -31,11 +31,7 @@ export class JobList {
     this.#counts[job.status]++;
     this.#jobs.set(job.id, job);
     if (isOver(job)) this.#close(job);
-    else {
-      const open = this.#open.get(job.partition);
-      if (open === undefined) this.#open.set(job.partition, new Set([job.id]));
-      else open.add(job.id);
-    }
+    else this.#open.getOrInsertComputed(job.partition, () => new Set()).add(job.id);
   }
 
   delete(id: string): void {

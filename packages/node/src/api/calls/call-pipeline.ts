@@ -15,10 +15,15 @@ import { isNotSynced } from '../access/token-lease.ts';
 import type { CallGate } from '../overload/admission-control.ts';
 import { RejectionDelay } from '../overload/rejection-delay.ts';
 import type { ResponseSink } from '../overload/response-budget.ts';
-import { type ConditionHeader, type Preconditions, unsupportedCondition } from './condition-headers.ts';
 import { badInput, errorShapeOf } from './error-shape.ts';
-import { type IdempotencyHeader, withHeaderKey } from './idempotency-header.ts';
 import { heapBytesOf, jsonBytesOf } from './value-sizes.ts';
+import {
+  type ConditionHeader,
+  type IdempotencyHeader,
+  type Preconditions,
+  unsupportedCondition,
+  withHeaderKey,
+} from './write-headers.ts';
 
 /** Handlers by procedure path, such as `hints.stats`. */
 export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;

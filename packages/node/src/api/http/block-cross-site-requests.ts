@@ -16,7 +16,7 @@ import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { MendlogError } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
-import { originOf } from '../../common/parse-origin.ts';
+import { originOf } from '../../common/parse-addresses.ts';
 import type { HttpOptions } from '../../settings/server-settings.ts';
 
 export type SiteOptions = Pick<HttpOptions, 'allowedOrigins' | 'allowedHosts'>;

@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { isSerialPartition, LIMITS, MendlogError } from '@mendlog/core';
 import { expectSerialPartition, isAsExpected, isExpectedVersion } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { conditionHeaderIn, type Preconditions, unsupportedCondition } from '../calls/condition-headers.ts';
+import { conditionHeaderIn, type Preconditions, unsupportedCondition } from '../calls/write-headers.ts';
 import type { Exchange } from './log-body.ts';
 import { sendJson } from './rest-responses.ts';
 import type { Route } from './routes.ts';

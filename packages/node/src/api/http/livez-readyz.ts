@@ -7,8 +7,7 @@
  * next node.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { isMajorityAlive } from '../../peers/live-majority.ts';
-import type { Peers } from '../../peers/peer-heartbeats.ts';
+import { isMajorityAlive, type Peers } from '../../peers/peer-heartbeats.ts';
 import type { Authenticator } from '../access/authentication.ts';
 
 const AWAITING = 'waiting for connections with';

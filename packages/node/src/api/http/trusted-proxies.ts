@@ -7,7 +7,7 @@
 
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import { MendlogError } from '@mendlog/core';
-import { parseNetwork } from '../../common/parse-network.ts';
+import { parseNetwork } from '../../common/parse-addresses.ts';
 
 export class TrustedProxies {
   readonly #networks = new BlockList();

@@ -28,7 +28,7 @@ import { majorityOf, NOT_IN_SYNC, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import { isMajorityAlive } from '../../peers/live-majority.ts';
+import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
 import { canSpareOne } from '../../protocol/call-routing.ts';
 import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.ts';
 import type { PartitionSurvey } from '../../quorum/partition-survey.ts';

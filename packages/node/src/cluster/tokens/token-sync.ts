@@ -17,7 +17,7 @@ import {
   tokensSyncedMs,
 } from '@mendlog/core/cluster';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import { isMajorityAlive } from '../../peers/live-majority.ts';
+import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.ts';
 import type { TokenStore } from './token-store.ts';
 

@@ -18,7 +18,6 @@ import {
   READ_CONSUMERS_MAX,
   type StoredConsumer,
 } from './consumer-store.ts';
-import { expectMayRun } from './expect-may-run.ts';
 import { LeaseElection } from './lease-election.ts';
 import { LeasePolls } from './lease-polls.ts';
 import type { ConsumerState } from './messages.ts';
@@ -359,5 +358,33 @@ function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
     (cursor.arrival - stored.cursor.arrival ||
       cursor.ordinal - stored.cursor.ordinal ||
       position - stored.position) > 0
+  );
+}
+
+interface Guarded {
+  readonly name: string;
+  /** Who first ran the consumer. */
+  readonly principal: string | undefined;
+  /** The IDs of the tokens to which an administrator has restricted it. */
+  readonly tokens: readonly string[] | undefined;
+}
+
+/** Throws FORBIDDEN unless the caller may run the consumer. Anyone else who did would make it miss records. */
+function expectMayRun(
+  { callerToken, callerPrincipal, callerAdministers }: OriginalCaller,
+  { name, principal, tokens }: Guarded,
+): void {
+  if (callerToken === null) return;
+  if (tokens !== undefined) {
+    if (tokens.some((id) => id === callerToken)) return;
+    throw new MendlogError(
+      'FORBIDDEN',
+      `the consumer ${name} is restricted to certain tokens, and ${callerToken} is not one of them`,
+    );
+  }
+  if (principal === undefined || callerAdministers || callerPrincipal === principal) return;
+  throw new MendlogError(
+    'FORBIDDEN',
+    `the consumer ${name} belongs to whoever first ran it, with a token of another name or with the secret: choose another consumer name, or hand it over with mendlog consumers restrict`,
   );
 }

@@ -8,7 +8,7 @@
  * replica.
  */
 
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import {
   chunksOf,
   compareVersions,
@@ -27,6 +27,7 @@ import {
   type PackedGroup,
   packItems,
   parseRecordId,
+  putKey,
   readFrame,
   timedVictimOf,
   type Version,
@@ -34,11 +35,14 @@ import {
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, expectNotBallots, RECEIPT_PREFIX } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
+import type { Handlers } from '../../protocol/handler-types.ts';
+import type { RecordService } from '../../protocol/record-service.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { ConditionalWrites } from '../conditional-writes/conditional-writes.ts';
 import type { Erasure, Victim } from './messages.ts';
 import type { ErasurePeers } from './peer-calls.ts';
+import type { erasedFields } from './procedures.ts';
 
 export interface ErasingParts
   extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog'>,
@@ -214,4 +218,31 @@ async function write(
   if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
   const counts = [{ partitionId, records: erasers.length, bytes: 0 }];
   recorder?.event({ kind: 'records-erased', node: peers.self, reason: by.slice(0, NAME_LENGTH_MAX), counts });
+}
+
+function keyOf({ partitionId, fields }: { partitionId: string; fields: readonly string[] }): string {
+  return `erased-fields/${partitionId}/${hash('sha256', JSON.stringify(fields.toSorted()))}`;
+}
+
+/**
+ * Remembers by which fields records were erased. An erasure can remove the last record with a field, and only this tells
+ * its repeat from a filter with a wrong field. It stores a hash of the names, and nothing of the values.
+ */
+export function erasedFieldsOnNode(records: RecordService): Handlers<typeof erasedFields> {
+  return {
+    async add(input, caller) {
+      const group = packItems(CONSUMERS_PARTITION, [
+        encodeDraft({ key: keyOf(input), value: Buffer.from('true') }),
+      ]);
+      const [outcome] = await records.write([group], { level: 'QUORUM' }, caller);
+      if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
+      return null;
+    },
+    async has(input, caller) {
+      const query = { partition: CONSUMERS_PARTITION, key: putKey(keyOf(input)) };
+      const [outcome] = await records.readKeys([query], 'QUORUM', caller);
+      if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
+      return outcome?.frame !== undefined;
+    },
+  };
 }

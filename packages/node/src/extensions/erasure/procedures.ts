@@ -54,7 +54,7 @@ export const erasure = {
 const Fields = z.object({ partitionId: PartitionId, fields: z.array(z.string()).readonly() });
 const OF_PARTITION = { needs: 'administer', route: 'partition', scope: 'partition' } as const;
 
-/** The sets of fields by which records of a partition were erased (see erased-fields.ts). */
+/** The sets of fields by which records of a partition were erased (see erase-records.ts). */
 export const erasedFields = {
   add: binaryMutation(Fields, { ...OF_PARTITION, audit: false }).returns<null>(),
   has: binaryQuery(Fields, OF_PARTITION).returns<boolean>(),

@@ -3,8 +3,8 @@
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { admitRequest } from '../../api/calls/call-pipeline.ts';
-import { unsupportedCondition } from '../../api/calls/condition-headers.ts';
 import { valid } from '../../api/calls/error-shape.ts';
+import { unsupportedCondition } from '../../api/calls/write-headers.ts';
 import { asText, type Exchange } from '../../api/http/log-body.ts';
 import { withoutRepeats } from '../../api/http/rest.ts';
 import { refuse, sendJson } from '../../api/http/rest-responses.ts';

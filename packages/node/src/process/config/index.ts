@@ -5,7 +5,7 @@ export { makeDataDir } from '@mendlog/storage/files';
 export { isLoopback, ownerProof } from '@mendlog/transport/psk';
 export { asClientIssuers } from '../../common/client-issuers.ts';
 export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.ts';
-export { parseListen } from '../../common/parse-listen.ts';
+export { parseListen } from '../../common/parse-addresses.ts';
 export { checkNodeId, peersFromText } from '../../common/peer-list.ts';
 export {
   mergeSettings,

@@ -3,7 +3,7 @@
 import { checkMerkleOptions } from '@mendlog/core';
 import { responsesNeeded } from '@mendlog/core/quorum';
 import { isLoopback } from '@mendlog/transport/psk';
-import { parseListen } from '../../common/parse-listen.ts';
+import { parseListen } from '../../common/parse-addresses.ts';
 import type { ReplicationConfig } from '../../replica/assembly/config.ts';
 import { NODE_SETTINGS, REQUEST_SETTINGS } from '../../settings/node-settings.ts';
 import { valuesOf } from '../../settings/setting.ts';

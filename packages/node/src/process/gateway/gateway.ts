@@ -37,13 +37,12 @@ import { TokenStore } from '../../cluster/tokens/token-store.ts';
 import { TokenSync } from '../../cluster/tokens/token-sync.ts';
 import { clusterSecrets, connectionKey, previousSecrets } from '../../common/cluster-secret.ts';
 import { type Log, neverThrowing } from '../../common/log.ts';
-import { parseListen } from '../../common/parse-listen.ts';
+import { parseListen } from '../../common/parse-addresses.ts';
 import { checkPeers } from '../../common/peer-list.ts';
 import type { Optional } from '../../common/with-defaults.ts';
 import { Clocks } from '../../peers/clock-skew.ts';
-import { isMajorityAlive } from '../../peers/live-majority.ts';
 import { MembershipView } from '../../peers/membership-view.ts';
-import { Peers } from '../../peers/peer-heartbeats.ts';
+import { isMajorityAlive, Peers } from '../../peers/peer-heartbeats.ts';
 import { Placement } from '../../peers/replica-set-cache.ts';
 import {
   checkTimeoutOrder,

@@ -10,7 +10,7 @@ import { bind } from '../../api/http/bind.ts';
 import { serveProbe } from '../../api/http/livez-readyz.ts';
 import { serveTlsToo } from '../../api/http/tls-detection.ts';
 import type { Log } from '../../common/log.ts';
-import { parseListen } from '../../common/parse-listen.ts';
+import { parseListen } from '../../common/parse-addresses.ts';
 import type { NodeOptions } from '../config/node-options.ts';
 
 const PROGRESS_MS = 5000;

@@ -22,7 +22,7 @@ import { limitGauges, processMetrics } from '../../api/metrics/process-metrics.t
 import { stateGauges } from '../../api/metrics/state-gauges.ts';
 import { AdmissionControl } from '../../api/overload/admission-control.ts';
 import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tokens-to-replace.ts';
-import { parseListen } from '../../common/parse-listen.ts';
+import { parseListen } from '../../common/parse-addresses.ts';
 import type { ScanHelper } from '../../extensions/search/scan-helper.ts';
 import { AwaitedPeers } from '../../peers/awaited-peers.ts';
 import type { MembershipView } from '../../peers/membership-view.ts';

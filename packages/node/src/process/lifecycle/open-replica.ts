@@ -10,7 +10,7 @@ import { credentialsOf } from '../../api/access/peer-credentials.ts';
 import { Metrics } from '../../api/metrics/metrics.ts';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.ts';
 import { type CountingLog, type Log, neverThrowing } from '../../common/log.ts';
-import { parseListen } from '../../common/parse-listen.ts';
+import { parseListen } from '../../common/parse-addresses.ts';
 import { DiskMonitor } from '../../peers/disk-monitor.ts';
 import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 import type { ReplicationObserver } from '../../ports/observer.ts';

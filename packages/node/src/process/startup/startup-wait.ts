@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { codeOf, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Log } from '../../common/log.ts';
-import { parseListen } from '../../common/parse-listen.ts';
+import { parseListen } from '../../common/parse-addresses.ts';
 import type { NodeOptions } from '../config/node-options.ts';
 
 const POLL_MS = 100;

@@ -4,7 +4,7 @@
  * losses that it has revealed.
  */
 import { createHash } from 'node:crypto';
-import { type DamagedBlock, messageOf } from '@mendlog/core';
+import { type DamagedBlock, type Lineage, messageOf, prefixDigest } from '@mendlog/core';
 import {
   isOpenLoss,
   isSharedLoss,
@@ -13,6 +13,7 @@ import {
   type LossStorage,
   lossEntry,
   type NodeLoss,
+  type RecoveredStore,
   unacknowledged,
   withCorruption,
   withLossEntry,
@@ -24,7 +25,6 @@ import type { CommonParts } from '../../peers/common-parts.ts';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
 import type { LossWitness } from '../recovery/lineage-checks.ts';
 import { lossOfGroup, withFirstPartitions } from './merge-losses.ts';
-import { type RecoveredParts, recoveredStore } from './recovered-store.ts';
 
 interface LossParts extends RecoveredParts, CommonParts<'incarnation' | 'log' | 'peers'> {
   readonly recovery: { readonly isInSync: boolean };
@@ -283,4 +283,29 @@ function reported({ evidence: _, accepted: __, ...loss }: LossEntry): NodeLoss {
 function acknowledged(entry: LossEntry, closedMs: number): LossEntry {
   const accepted = entry.cause === 'corrupt records' ? entry.partitions : undefined;
   return { ...entry, status: 'acknowledged', closedMs, accepted, evidence: undefined };
+}
+
+interface RecoveredParts extends CommonParts<'self' | 'kernel' | 'store' | 'placement'> {
+  readonly clocks: { commonMs(): number };
+  readonly catalog: { existing(): readonly { readonly partition: string }[] };
+  readonly lineage: Lineage;
+}
+
+/** Adapts a recovered store to the interface that core's judgeMissingWrites() needs. */
+function recoveredStore(parts: RecoveredParts): RecoveredStore {
+  const { self, clocks, store, kernel, placement, catalog, lineage } = parts;
+  return {
+    self,
+    nowMs: clocks.commonMs(),
+    partitions: [...store.partitions(), ...catalog.existing()].map(({ partition }) => partition),
+    replicationFactor: placement.replicationFactor,
+    members: placement.oldMembers,
+    hasData: lineage.hasData,
+    replicasOf: (partition) => placement.oldReplicas(partition),
+    heldUpTo(partition, upTo) {
+      const { head = 0, trimmedTo = 0, records = 0, root: whole } = store.summary(partition) ?? {};
+      const root = head <= upTo ? whole : prefixDigest(store, kernel, { partition, upTo });
+      return { partition, head, trimmedTo, records, root: Buffer.from(root ?? []).toString('hex') };
+    },
+  };
 }

@@ -15,8 +15,7 @@ import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/exten
 import type { Runtime } from '@mendlog/transport/runtime';
 import { hasReached, type TailEnd, type TailEndQuery } from '@mendlog/transport/tail';
 import type { Clocks } from '../../peers/clock-skew.ts';
-import { isMajorityAlive } from '../../peers/live-majority.ts';
-import type { Peers } from '../../peers/peer-heartbeats.ts';
+import { isMajorityAlive, type Peers } from '../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
 import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.ts';

@@ -5,7 +5,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { OriginGuard, type SiteOptions } from '../../../src/api/http/block-cross-site-requests.ts';
-import { originOf } from '../../../src/common/parse-origin.ts';
+import { originOf } from '../../../src/common/parse-addresses.ts';
 import { rawRequest, sendRaw } from '../../support/raw-http.ts';
 
 interface Asked {

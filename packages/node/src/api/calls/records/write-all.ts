@@ -13,7 +13,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import { type Bounds, groupsOf, isTransient, retriesFor, SENDS_MAX } from '../../../quorum/group-writer.ts';
-import type { Preconditions } from '../condition-headers.ts';
+import type { Preconditions } from '../write-headers.ts';
 
 export interface WriteInput {
   readonly partitionId: string;

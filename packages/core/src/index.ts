@@ -78,8 +78,6 @@ export {
 export { causeOf, codeOf, messageOf } from './errors/thrown.ts';
 export { checkCursor } from './ports/arrival-cursor.ts';
 export { ArrivalListeners } from './ports/arrival-listeners.ts';
-export { corruptVersionsAround } from './ports/damaged-blocks.ts';
-export { DISK_TROUBLES, type DiskTrouble } from './ports/disk-trouble.ts';
 export type { Lineage } from './ports/lineage.ts';
 export type { MembershipNote, NodeNotes } from './ports/node-metadata.ts';
 export type { RecordSource } from './ports/record-source.ts';
@@ -129,7 +127,13 @@ export type {
   StoreIntegrity,
   StoreUsage,
 } from './ports/store-extensions.ts';
-export { WIPE_STEPS, type WipeProgress } from './ports/store-extensions.ts';
+export {
+  corruptVersionsAround,
+  DISK_TROUBLES,
+  type DiskTrouble,
+  WIPE_STEPS,
+  type WipeProgress,
+} from './ports/store-extensions.ts';
 export type { TimeWindow } from './ports/time-window.ts';
 export {
   type AppendClaim,

@@ -14,7 +14,6 @@ import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
 import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.ts';
 import type { Codec } from '../codec.ts';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { warnOnce } from '../warn-once.ts';
 import { abortableIterator } from './abortable-iterator.ts';
 import type { ReadRecord } from './record-decoder.ts';
 
@@ -226,4 +225,16 @@ function jsonOrText(text: string): unknown {
   } catch {
     return text;
   }
+}
+
+const WARNED_MAX = 100;
+
+/** Returns a function that emits each message once, up to WARNED_MAX messages. */
+function warnOnce(code: string): (message: string) => void {
+  const warned = new Set<string>();
+  return (message) => {
+    if (warned.has(message) || warned.size >= WARNED_MAX) return;
+    warned.add(message);
+    process.emitWarning(message, { code });
+  };
 }

@@ -3,7 +3,7 @@
  * (core/src/quorum/retries/write-retry-rule.ts). After an unknown outcome, it first asks a node to settle the run, and
  * has it written again only if it is missing. A lost reply therefore gives no append a second version.
  */
-import { LIMITS, MendlogError, packedRunsBytes, packRuns, toMendlogError } from '@mendlog/core';
+import { LIMITS, MendlogError, packedRunsBytes, packRuns, RetryBudget, toMendlogError } from '@mendlog/core';
 import {
   decideRetry,
   isMissing,
@@ -15,7 +15,6 @@ import {
 } from '@mendlog/core/quorum';
 import { atIterationEnd, type Batch, SharedCalls } from '@mendlog/transport/shared-calls';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { newRetryBudget } from '../connections/retry-budget.ts';
 import { traceOf } from '../tracing.ts';
 import { type AppendRetries, retryPolicyOf } from './retry-limits-and-backoff.ts';
 import { type Outcome, outcomesIn } from './write-request.ts';
@@ -97,4 +96,12 @@ function isBusy(refusal: MendlogError): boolean {
 /** Marks the error of settling as one that has stored nothing itself, so that it raises no attempt number. */
 function asFailedLookup({ code, message, details, cause }: MendlogError): MendlogError {
   return new MendlogError(code, message, { details: { lookupError: code, ...details }, cause });
+}
+
+/**
+ * Limits retries after OVERLOADED to about a tenth of successful calls, plus a small burst. Unlimited retries
+ * would turn a brief overload into a lasting one ("The Site Reliability Workbook", O'Reilly 2018).
+ */
+function newRetryBudget(): RetryBudget {
+  return new RetryBudget({ tokensMax: 100, earned: 0.1 });
 }

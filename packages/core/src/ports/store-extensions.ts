@@ -3,7 +3,7 @@
 import type { IndexRange } from '../digest/layout.ts';
 import type { PackedGroup } from '../protocol/packed.ts';
 import type { RecordKey } from '../record/record-key.ts';
-import type { Version } from '../record/versions-and-ids.ts';
+import { formatVersion, type Version } from '../record/versions-and-ids.ts';
 import type { RecordSource } from './record-source.ts';
 
 /**
@@ -198,3 +198,22 @@ export interface WipeProgress {
   /** The items that the step has yet to handle. */
   readonly left: number;
 }
+
+/**
+ * The versions, as formatVersion() text, of all corrupt records in the partition's blocks that overlap a counter range.
+ */
+export function corruptVersionsAround(
+  blocks: readonly DamagedBlock[],
+  partition: string,
+  { from, to }: DamagedBlock['counters'],
+): Set<string> {
+  const near = blocks.filter(
+    (block) => block.partition === partition && block.counters.from <= to && block.counters.to >= from,
+  );
+  return new Set(near.flatMap((block) => block.versions().map(formatVersion)));
+}
+
+/** The reasons why a disk rejects writes, most severe first. */
+export const DISK_TROUBLES = ['failing', 'quota', 'full'] as const;
+
+export type DiskTrouble = (typeof DISK_TROUBLES)[number];

@@ -20,7 +20,7 @@ import { MendlogError, type Store } from '@mendlog/core';
 import { type AsideReason, type DiskCondition, FlapDamper, FlushTimes } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { ThreadPool } from '../ports/thread-pool.ts';
+import type { ThreadPool } from '../ports/ports.ts';
 
 /** The number of checks per `diskStallMs`. The disk is stalled after this many in a row without a completed write. */
 const STALL_CHECKS = 6;

@@ -1,6 +1,6 @@
 // A node reports a configured zone that the cluster's membership has not applied yet.
 import { expect, test } from 'vitest';
-import { unappliedZone } from '../../src/peers/unapplied-zone.ts';
+import { unappliedZone } from '../../src/cluster/moves/founding-zones.ts';
 import { staticView } from '../support/static-view.ts';
 
 test('zones: one is reported while it would change the placement', () => {

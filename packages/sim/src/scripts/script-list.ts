@@ -6,13 +6,11 @@ import type { World } from '../world/world.ts';
 import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.ts';
 import { APPEND_SCRIPTS } from './append-scripts.ts';
 import { CATALOG_SCRIPTS } from './catalog-scripts.ts';
-import { ERASURE_SCRIPTS } from './erasure-scripts.ts';
 import { HINT_SCRIPTS } from './hint-scripts.ts';
 import { HISTORY_SCRIPTS } from './history-scripts.ts';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.ts';
-import { LATE_PUT_SCRIPTS } from './late-put-scripts.ts';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.ts';
-import { PURGE_SCRIPTS } from './purge-scripts.ts';
+import { ERASURE_SCRIPTS, PURGE_SCRIPTS } from './purge-scripts.ts';
 import { READ_SCRIPTS } from './read-scripts.ts';
 import { REGISTER_SCRIPTS } from './register-scripts.ts';
 import { REGRESSION_SCRIPTS } from './regression-scripts.ts';
@@ -23,7 +21,7 @@ import { SERIAL_SCRIPTS } from './serial-scripts.ts';
 import { STORAGE_SCRIPTS } from './storage-scripts.ts';
 import { TAIL_SCRIPTS } from './tail-scripts.ts';
 import { TOKEN_SCRIPTS } from './token-scripts.ts';
-import { WRITE_SCRIPTS } from './write-scripts.ts';
+import { LATE_PUT_SCRIPTS, WRITE_SCRIPTS } from './write-scripts.ts';
 
 export const SCRIPTS: Scripts = {
   ...WRITE_SCRIPTS,

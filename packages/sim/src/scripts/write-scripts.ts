@@ -1,4 +1,4 @@
-/** Scripts of how writes get their versions: counter rounds, the fast path and restarts. */
+/** Scripts of how writes get their versions: counter rounds, the fast path, restarts, and puts that come late. */
 import { MendlogError } from '@mendlog/core';
 import { delay, leaveBehind, putAt, reachFastPath, startUnhealed } from './replica-steps.ts';
 import { recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
@@ -82,5 +82,27 @@ export const WRITE_SCRIPTS: Scripts = {
     await s.start('a', 1000);
     recordOf(await putAt(s, 'a', 'key'));
     s.checkHistories();
+  },
+};
+
+const DELAY_MS = 3000;
+
+/** Scripts of a put that reaches its coordinator within its deadline, but after its client's next put of the key. */
+export const LATE_PUT_SCRIPTS: Scripts = {
+  async 'a put that its client has abandoned does not replace the next one'(world) {
+    const s = await ScriptedCluster.start(world);
+    const client = s.client();
+    await client.put('key');
+    await s.sleep(1000);
+    const restore = s.cluster.network.shape(['client1>a'], { delayMs: DELAY_MS });
+    const leaving = new AbortController();
+    const late = client.put('key', { signal: leaving.signal });
+    await s.sleep(DELAY_MS / 2);
+    leaving.abort(new MendlogError('CONNECTION_LOST', 'the caller has given up'));
+    required((await late).outcome === 'unknown', 'the late put has an outcome');
+    required((await client.put('key')).outcome === 'ok', 'the next put has failed');
+    restore();
+    await s.sleep(DELAY_MS);
+    await s.checkAll();
   },
 };

@@ -32,7 +32,7 @@ import { assert } from '../../errors/assert.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import { compareHoldings } from '../../protocol/key-claims.ts';
 import { APPEND_NAMESPACE } from '../../record/record-key.ts';
-import { type KeyRepair, keyRepairs } from '../read-repair/pack-key-repairs.ts';
+import { type KeyRepair, keyRepairs } from '../read-repair/pack-repairs.ts';
 import type { Exclusion } from '../replicas-to-read.ts';
 import { SpeculativeReads } from '../speculative-reads.ts';
 import type { KeyReadPorts, KeyResponses } from './key-read-ports.ts';

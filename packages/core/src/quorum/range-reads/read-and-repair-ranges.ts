@@ -30,7 +30,7 @@ import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.ts';
 import { type Level, responsesNeeded } from '../consistency-levels.ts';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.ts';
 import type { KeyReadCoordinator } from '../key-reads/read-and-repair-keys.ts';
-import { recordRepairs } from '../read-repair/pack-range-repairs.ts';
+import { recordRepairs } from '../read-repair/pack-repairs.ts';
 import { type Exclusion, isRepairRefused } from '../replicas-to-read.ts';
 import { checkRangeResponse } from './check-range-response.ts';
 import { type Lacking, ListedRanges } from './listed-ranges.ts';

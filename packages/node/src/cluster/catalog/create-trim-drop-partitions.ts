@@ -9,7 +9,7 @@
  * replicas it then has.
  */
 
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
 import {
   type CatalogEntry,
   checkPartitionMove,
@@ -29,12 +29,12 @@ import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 import { canSpareOne } from '../../protocol/call-routing.ts';
-import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.ts';
+import type { PartitionChange, PartitionDetails, PartitionTotals } from '../../protocol/partition-details.ts';
 import type { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import type { Catalog } from './catalog.ts';
 import type { CatalogProposer, Decide } from './catalog-proposer.ts';
-import { partitionTotals } from './partition-totals.ts';
 
 export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly catalog: Catalog;
@@ -359,4 +359,14 @@ export class PartitionChanges {
 /** Throws BAD_REQUEST for an unknown time zone. */
 function checkTimeZone({ timeZone }: Pick<SettingsPatch, 'timeZone'>): void {
   if (typeof timeZone === 'string') timeZoneNamed(timeZone);
+}
+
+/** The local totals of a partition, for lists and details. They are zero if this node does not hold it. */
+export function partitionTotals(
+  { store, placement }: { readonly store: Store; readonly placement: Placement },
+  partition: string,
+): PartitionTotals {
+  const { bytes = 0, head = 0, records = 0, trimmedTo = 0 } = store.summary(partition) ?? {};
+  const primaries = [...placement.oldReplicas(partition)];
+  return { partitionId: partition, records, bytes, head, trimmedTo, primaries };
 }

@@ -3,10 +3,10 @@
  * Writes wait for it, so it has nothing to copy, and the cluster is still new if it restarts meanwhile.
  */
 import { type Lineage, MendlogError, toMendlogError } from '@mendlog/core';
+import type { Membership } from '@mendlog/core/cluster';
 import type { Timer } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import { unappliedZone } from '../../peers/unapplied-zone.ts';
 import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.ts';
 import type { MembershipAdmin } from './membership-admin.ts';
 
@@ -102,4 +102,16 @@ export class FoundingZones {
       log[isRefused ? 'warn' : 'debug']('the zones are not in effect yet', { error: message });
     }
   }
+}
+
+/**
+ * Returns a member's configured zone if the cluster's membership does not record it yet, and zones affect placement
+ * because there are more members than replicas. Otherwise returns undefined.
+ */
+export function unappliedZone(
+  { roster }: Membership,
+  { id, zone }: { readonly id: string; readonly zone?: string | undefined },
+): string | undefined {
+  const isOutdated = roster.members.some((member) => member.id === id && member.zone !== zone);
+  return isOutdated && roster.members.length > roster.replicationFactor ? zone : undefined;
 }

@@ -21,14 +21,14 @@ import { machineLoad } from '../../api/metrics/machine-load.ts';
 import { limitGauges, processMetrics } from '../../api/metrics/process-metrics.ts';
 import { stateGauges } from '../../api/metrics/state-gauges.ts';
 import { AdmissionControl } from '../../api/overload/admission-control.ts';
+import { unappliedZone } from '../../cluster/moves/founding-zones.ts';
 import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tokens-to-replace.ts';
 import { parseListen } from '../../common/parse-addresses.ts';
 import type { ScanHelper } from '../../extensions/search/scan-helper.ts';
 import { AwaitedPeers } from '../../peers/awaited-peers.ts';
 import type { MembershipView } from '../../peers/membership-view.ts';
-import { unappliedZone } from '../../peers/unapplied-zone.ts';
 import type { CallPolicy } from '../../protocol/call-policy.ts';
-import { lossTotals } from '../../repair/loss/loss-totals.ts';
+import { lossTotals } from '../../repair/loss/loss-recorder.ts';
 import {
   drainWrites,
   extensionHostOf,

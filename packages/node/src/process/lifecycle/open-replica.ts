@@ -14,7 +14,7 @@ import { parseListen } from '../../common/parse-addresses.ts';
 import { DiskMonitor } from '../../peers/disk-monitor.ts';
 import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 import type { ReplicationObserver } from '../../ports/observer.ts';
-import type { ThreadPool } from '../../ports/thread-pool.ts';
+import type { ThreadPool } from '../../ports/ports.ts';
 import { HoldShape } from '../../protocol/hold-messages.ts';
 import type { PeerCallTable } from '../../protocol/peer-procedures.ts';
 import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.ts';

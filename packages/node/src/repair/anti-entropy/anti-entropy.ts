@@ -10,8 +10,7 @@ import type { Job, JobPace, JobReason, JobStatus, PartitionHold } from '@mendlog
 import { stoppedByOperator } from '../copying/interruption.ts';
 import { Comparisons, type ComparisonsOptions } from './comparisons.ts';
 import { JobControl } from './job-control.ts';
-import type { JobOptions } from './job-options.ts';
-import { JobQueue, type JobQueueOptions } from './job-queue.ts';
+import { type JobOptions, JobQueue, type JobQueueOptions } from './job-queue.ts';
 import { JobRunner } from './job-runner.ts';
 import { JobSchedule, type JobScheduleOptions } from './job-schedule.ts';
 import { PartitionHolds, type PartitionHoldsOptions } from './partition-holds.ts';

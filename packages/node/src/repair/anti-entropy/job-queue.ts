@@ -19,7 +19,6 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { type JobBatch, JobBatcher } from './job-batcher.ts';
-import type { JobOptions } from './job-options.ts';
 import type { PeerVisits } from './peer-visits.ts';
 
 export interface JobQueueOptions extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'> {
@@ -282,4 +281,10 @@ export class JobQueue {
     const { peers, placement } = this.#options;
     return placement.replicaSet(partition).filter((nodeId) => nodeId !== peers.self);
   }
+}
+
+export interface JobOptions {
+  /** Compare only with these replicas, in addition to the one that runs the job. */
+  readonly nodes?: string[] | undefined;
+  readonly priority?: number | undefined;
 }

@@ -3,7 +3,7 @@
  * replicas, for each partition that this node leads. See docs/consistency.md for what is purged when.
  */
 
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { type DigestKernel, MendlogError, prefixDigest, type Store, toMendlogError } from '@mendlog/core';
 import { lastTombstone } from '@mendlog/core/extensions';
 import {
   type PurgeDigest,
@@ -17,7 +17,6 @@ import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
 import type { PurgeAdoption } from './purge-adoption.ts';
-import { purgeDigest } from './purge-digest.ts';
 
 export interface TombstonePurgerOptions
   extends CommonParts<'runtime' | 'log' | 'kernel' | 'store' | 'peers' | 'writeTimeoutMs'> {
@@ -218,4 +217,15 @@ export class TombstonePurger {
       }),
     );
   }
+}
+
+/** Returns a partition's watermarks and, with `upTo`, its digest up to that counter. */
+export function purgeDigest(
+  store: Store,
+  kernel: DigestKernel,
+  { partition, upTo }: { readonly partition: string; readonly upTo?: number | undefined },
+): PurgeDigest {
+  const { fencedTo = 0, purgedTo = 0 } = store.summary(partition) ?? {};
+  const digest = upTo === undefined ? undefined : prefixDigest(store, kernel, { partition, upTo });
+  return { fencedTo, purgedTo, digest };
 }

@@ -14,6 +14,7 @@ import {
   lossEntry,
   type NodeLoss,
   type RecoveredStore,
+  recordsIn,
   unacknowledged,
   withCorruption,
   withLossEntry,
@@ -23,6 +24,7 @@ import {
 import { DATA_LOSS_WARNING } from '../../common/log.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.ts';
+import type { NodeTotals } from '../../protocol/node-status.ts';
 import type { LossWitness } from '../recovery/lineage-checks.ts';
 import { lossOfGroup, withFirstPartitions } from './merge-losses.ts';
 
@@ -308,4 +310,14 @@ function recoveredStore(parts: RecoveredParts): RecoveredStore {
       return { partition, head, trimmedTo, records, root: Buffer.from(root ?? []).toString('hex') };
     },
   };
+}
+
+/** The fields of a node's health that concern damage. */
+export function lossTotals(recorder: LossRecorder): Pick<NodeTotals, 'losses' | 'corruptRecords'> {
+  const losses = recorder.recent();
+  const lost = losses.find(
+    ({ cause, status, node }) => cause === 'corrupt records' && status === 'lost' && node === undefined,
+  );
+  const corruptRecords = recordsIn(recorder.damaged()) - recordsIn(lost?.partitions ?? []);
+  return { ...(losses.length > 0 && { losses }), ...(corruptRecords > 0 && { corruptRecords }) };
 }

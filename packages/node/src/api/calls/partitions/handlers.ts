@@ -6,8 +6,10 @@ import { isInternalPartition } from '@mendlog/core/extensions';
 import { compareZones, timeZoneNamed } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { Catalog } from '../../../cluster/catalog/catalog.ts';
-import type { PartitionChanges } from '../../../cluster/catalog/create-trim-drop-partitions.ts';
-import { partitionTotals } from '../../../cluster/catalog/partition-totals.ts';
+import {
+  type PartitionChanges,
+  partitionTotals,
+} from '../../../cluster/catalog/create-trim-drop-partitions.ts';
 import { heldPartitions } from '../../../common/held-partitions.ts';
 import { KeyedMutex } from '../../../common/keyed-mutex.ts';
 import type { CommonParts } from '../../../peers/common-parts.ts';

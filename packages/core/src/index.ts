@@ -156,7 +156,6 @@ export {
 } from './protocol/listing.ts';
 export { type Loaded, NOTHING_LOADED, sumOfLoads } from './protocol/loaded.ts';
 export {
-  type DraftGroup,
   type DraftRun,
   decodeItems,
   decodePacked,
@@ -223,7 +222,6 @@ export {
   draftHasPutKey,
   draftIsTombstone,
   draftOf,
-  draftPutKey,
   ERASER_ATTEMPT,
   encodeDraft,
   encodeFrame,

@@ -2,7 +2,7 @@
 
 export type { IntegrityFinding } from '@mendlog/core';
 export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.ts';
-export { readMeta, type StoreMeta } from './data-dir/meta-file.ts';
+export { readMeta } from './data-dir/meta-file.ts';
 export { damagedPlaces, isWholeStore } from './data-dir/set-aside.ts';
 export { secretOfFolder } from './data-dir/stored-secret.ts';
 export { fileThreads } from './disk/file-threads.ts';
@@ -17,6 +17,4 @@ export {
   setAsideUnused,
 } from './open-store.ts';
 export { type SalvageReport, salvageStore } from './salvage/salvage-store.ts';
-export type { IntegrityReport } from './store/integrity-report.ts';
 export { LmdbStore } from './store/lmdb-store.ts';
-export type { LmdbStoreOptions } from './store/store-options.ts';

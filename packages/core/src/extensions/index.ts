@@ -24,7 +24,6 @@ export {
   bytesInBatch,
   type ConditionalWrite,
   checkConditionalWrite,
-  checkExpectedVersion,
   expectSerialPartition,
   isAsExpected,
   isExpectedVersion,

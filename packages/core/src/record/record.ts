@@ -149,11 +149,6 @@ export function draftHasPutKey({ flags }: Draft): boolean {
   return (flags & FLAG_PUT_KEY) !== 0;
 }
 
-/** The key of a draft that is a put or a delete. */
-export function draftPutKey({ keyPart }: Draft): string {
-  return keyText(keyPart.subarray(KEY_LENGTH_BYTES));
-}
-
 export function draftIsTombstone({ flags }: Draft): boolean {
   return (flags & FLAG_TOMBSTONE) !== 0;
 }

@@ -5,7 +5,6 @@ import {
   type HintBatch,
   MendlogError,
   type PackedGroup,
-  type Store,
   toMendlogError,
   viewOrEncodePacked,
 } from '@mendlog/core';
@@ -20,10 +19,10 @@ import {
   type WriteOutcome,
   type WritePorts,
 } from '@mendlog/core/quorum';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../common/log.ts';
 import type { Clocks } from '../peers/clock-skew.ts';
+import type { CommonParts } from '../peers/common-parts.ts';
 import type { Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
 import type { CountedWrites, ReplicationMetrics } from '../ports/metrics.ts';
@@ -39,9 +38,8 @@ import type { KeyReads } from './key-reads.ts';
 import { replicaPorts } from './replica-ports.ts';
 import type { TracedWork } from './traced-work.ts';
 
-export interface QuorumWritesOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface QuorumWritesOptions
+  extends CommonParts<'runtime' | 'store' | 'log' | 'incarnation' | 'writeTimeoutMs'> {
   /** Stores the writes coordinated by this node. */
   readonly placedWrites: {
     apply(groups: readonly PackedGroup[], hints: readonly HintBatch[]): Promise<ApplyResult>;
@@ -50,15 +48,12 @@ export interface QuorumWritesOptions {
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;
-  readonly log: Log;
-  readonly incarnation: string;
   readonly clocks: Pick<Clocks, 'stampMs'>;
   readonly metrics: Pick<ReplicationMetrics, 'wrote'>;
   readonly pacer: Pick<HealingPacer, 'noteCall'>;
   /** Looks up the earlier attempts of retried appends. */
   readonly keyReads: { readonly coordinator: Pick<KeyReads['coordinator'], 'submit'> };
   readonly levelOf: LevelOf;
-  readonly writeTimeoutMs: number;
   /** Schedules a comparison of these partitions' replicas. */
   readonly mayDiffer: (partitions: readonly string[]) => void;
   readonly traced: TracedWork;

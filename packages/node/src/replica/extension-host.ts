@@ -38,7 +38,7 @@ import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
 import type { Verifier } from '../repair/verification/verifier.ts';
 import type { RequestSettings } from '../settings/node-settings.ts';
 
-export interface ExtensionHost<Calls extends PeerCalls = PeerCalls>
+interface ExtensionHost<Calls extends PeerCalls = PeerCalls>
   extends ProcessAccess,
     LocalAccess,
     ClusterAccess<Calls>,

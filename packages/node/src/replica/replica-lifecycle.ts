@@ -4,14 +4,11 @@ import { majorityOf } from '@mendlog/core/quorum';
 import { checkLayout } from '../peers/check-and-record-layout.ts';
 import { awaitAdmission, removedError } from '../peers/peer-admission.ts';
 import type { PeerCalls } from '../peers/peer-heartbeats.ts';
-import { findLost } from '../quorum/find-lost.ts';
-import { loadFrames } from '../quorum/load-frames.ts';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.ts';
 import { type ReplicationContext, waitsToBeAdded } from './assembly/config.ts';
 import { type MoveParts, startMoveParts } from './assembly/move-parts.ts';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.ts';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.ts';
-import type { ExtensionHost } from './extension-host.ts';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &
@@ -43,16 +40,6 @@ export async function startReplica<Calls extends PeerCalls>(
   const repair = { ...cluster, ...startRepairParts(cluster) };
   const serving = { ...repair, ...startServingParts(repair) };
   return { ...serving, ...startMoveParts(serving) };
-}
-
-/** Returns the view of a replica that its extensions get. */
-export function extensionHostOf<Calls extends PeerCalls>(replica: Replica<Calls>): ExtensionHost<Calls> {
-  const loading = { ...replica, placedWrites: replica.catalog.writes };
-  return {
-    ...replica,
-    loadFrames: (partition, frames) => loadFrames(loading, partition, frames),
-    findLost: (partition, range) => findLost(replica, partition, range),
-  };
 }
 
 /** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */

@@ -1,10 +1,9 @@
 /** Configuration checks that run before a node or gateway starts. Loads neither storage nor the server. */
 
-export { nearestName } from '@mendlog/core';
 export { makeDataDir } from '@mendlog/storage/files';
 export { isLoopback, ownerProof } from '@mendlog/transport/psk';
 export { asClientIssuers } from '../../common/client-issuers.ts';
-export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.ts';
+export { clusterSecrets } from '../../common/cluster-secret.ts';
 export { parseListen } from '../../common/parse-addresses.ts';
 export { checkNodeId, peersFromText } from '../../common/peer-list.ts';
 export {

@@ -31,7 +31,6 @@ import type { CallPolicy } from '../../protocol/call-policy.ts';
 import { lossTotals } from '../../repair/loss/loss-recorder.ts';
 import {
   drainWrites,
-  extensionHostOf,
   joinCluster,
   type Replica,
   stopReplica,
@@ -82,7 +81,7 @@ export async function startNode<Server extends NodeServer>(
   const { runtime, settings, diskMonitor, secret: hashSecret } = replica;
   const { disk } = storage;
   const tasks = tasksOf(runtime);
-  const running = extensions.start(extensionHostOf(replica), {
+  const running = extensions.start(replica, {
     settings,
     matcher: ports.matcher,
     scanHelper: ports.scanHelper,

@@ -62,18 +62,15 @@ export function startMoveParts(
       : undefined;
   };
   const foundsAlone = seeds.length === 0 && parts.nodes.size === 1;
-  const ownFacts = (): NodeFacts => {
-    const { zone, consistency } = parts;
-    return {
-      id: self,
-      url: view.advertisedBy(self),
-      zone,
-      storeId: store.storeId,
-      consistency,
-      foundsAlone,
-      obstacle: obstacleOf(),
-    };
-  };
+  const ownFacts = (): NodeFacts => ({
+    id: self,
+    url: view.advertisedBy(self),
+    zone: parts.zone,
+    storeId: store.storeId,
+    consistency: parts.consistency,
+    foundsAlone,
+    obstacle: obstacleOf(),
+  });
   const ownReport = (): MemberReport => {
     const layout = layoutText(parts.layout);
     return { facts: ownFacts(), waiting: waiting.all, layout, catalog: catalog.digest, ...worker.state };

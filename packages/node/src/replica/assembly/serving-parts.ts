@@ -8,41 +8,39 @@ import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
 import { CatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
 import { PartitionChanges } from '../../cluster/catalog/create-trim-drop-partitions.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
+import { findLost } from '../../quorum/find-lost.ts';
 import { KeyReads } from '../../quorum/key-reads.ts';
+import { loadFrames } from '../../quorum/load-frames.ts';
 import { QuorumWrites } from '../../quorum/quorum-writes.ts';
 import { RangeReads } from '../../quorum/range-reads.ts';
 import { TracedWork } from '../../quorum/traced-work.ts';
-import type { DropListener, ReplicaHooks, SerialPartitions } from '../extension-host.ts';
+import type { DropListener, ReplicaHooks, SerialPartitions, Uses } from '../extension-host.ts';
 import { type NodeRecords, nodeRecords } from '../node-records.ts';
 import { unservedSerialPartitions } from '../serial-partitions.ts';
 import type { ClusterParts } from './cluster-parts.ts';
 import type { ReplicationContext } from './config.ts';
 import type { RepairParts } from './repair-parts.ts';
 
-export interface ServingParts {
+export interface ServingParts extends Uses<'loadFrames' | 'findLost' | 'entries' | 'changes' | 'hooks'> {
   readonly quorumWrites: QuorumWrites;
   readonly keyReads: KeyReads;
-  readonly changes: PartitionChanges;
   readonly records: NodeRecords;
   readonly ranges: RangeReads;
-  readonly entries: CatalogProposer;
-  readonly hooks: ReplicaHooks;
   readonly serial: () => SerialPartitions;
   closeTasks(): Promise<unknown>;
 }
 
 export function startServingParts(parts: ReplicationContext & ClusterParts & RepairParts): ServingParts {
-  const { runtime, log, store, catalog, recovery, lineageChecks, antiEntropy, changedPartitions, load } =
-    parts;
+  const { runtime, log, store, catalog, recovery, antiEntropy, changedPartitions, load } = parts;
   const traced = new TracedWork(runtime);
   const keyReads = new KeyReads({ ...parts, traced });
   const ranges = new RangeReads({ ...parts, keyReads });
+  const storing = { ...parts, placedWrites: catalog.writes };
   const quorumWrites = new QuorumWrites({
-    ...parts,
+    ...storing,
     traced,
     keyReads,
-    placedWrites: catalog.writes,
-    rollback: lineageChecks.rollback,
+    rollback: parts.lineageChecks.rollback,
     mayDiffer: (partitions) => antiEntropy.repairSoon(partitions, 'divergence'),
   });
   load.follow(quorumWrites.coordinator, keyReads.coordinator);
@@ -78,14 +76,8 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   let served = unservedSerialPartitions();
   const serial = (): SerialPartitions => served;
   parts.purger.fenceWithin((partition, counter) => served.removableTo(partition, counter));
-  const records = nodeRecords({
-    ...parts,
-    serial,
-    quorumWrites,
-    keyReads,
-    ranges,
-    appendOnce: (append, caller) => appendOnce(append, caller),
-  });
+  const quorum = { quorumWrites, keyReads, ranges };
+  const records = nodeRecords({ ...parts, ...quorum, serial, appendOnce: (...call) => appendOnce(...call) });
   const changes = new PartitionChanges({
     ...parts,
     entries,
@@ -112,5 +104,6 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     closeOnStop: (task) => void tasks.push(task),
   };
   const closeTasks = () => Promise.all(tasks.map((task) => task.close()));
-  return { quorumWrites, keyReads, ranges, entries, changes, records, hooks, serial, closeTasks };
+  const frames = { loadFrames: loadFrames.bind(null, storing), findLost: findLost.bind(null, parts) };
+  return { ...quorum, ...frames, entries, changes, records, hooks, serial, closeTasks };
 }

@@ -10,13 +10,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
-import { describeOutcomes, describeReport } from '@mendlog/sim';
 import { Run } from './combined/run.ts';
 import { runCombined } from './combined/run-combined.ts';
 import { canMount, hasMounts, runWithMounts } from './combined/small-disks.ts';
-import { FAULT_KINDS } from './fault.ts';
+import { describeResult, violationsOf } from './describe-result.ts';
 import { type ChaosOptions, parseOptions, replayCommand, USAGE } from './options.ts';
-import { type ChaosResult, runChaos } from './run-chaos.ts';
+import { runChaos } from './run-chaos.ts';
 
 const VIOLATED = 1;
 const NOT_RUN = 2;
@@ -86,36 +85,4 @@ try {
     console.error(`chaos: ${error.message}${error.code === 'BAD_CONFIG' ? `; ${USAGE}` : ''}`);
     process.exitCode = NOT_RUN;
   }
-}
-
-const FAILURES_SHOWN_MAX = 20;
-
-function violationsOf({ reports, failures }: ChaosResult): number {
-  return reports.reduce((sum, { violationCount }) => sum + violationCount, failures.length);
-}
-
-/** Formats a result as lines of text: each verdict, then a one-line summary. */
-function describeResult(result: ChaosResult): string[] {
-  const { failures, reports, tally } = result;
-  const codes = [...tally.codes].sort(([, a], [, b]) => b - a).map(([code, count]) => `${code} ${count}`);
-  return [
-    ...(codes.length === 0 ? [] : [`calls that failed: ${codes.join(', ')}`]),
-    ...reports.flatMap(describeReport),
-    failures.length === 0
-      ? 'ok    I2   all nodes healed and converged, and no call failed unexpectedly'
-      : `FAIL  I2   healing, nodes and calls: ${failures.length} failures`,
-    ...failures.slice(0, FAILURES_SHOWN_MAX).map((why) => `      ${why}`),
-    summaryOf(result),
-  ];
-}
-
-function summaryOf(result: ChaosResult): string {
-  const { history, faults, tally } = result;
-  const kinds = FAULT_KINDS.map((kind) => `${kind} ${faults.get(kind) ?? 0}`).join(', ');
-  const changes = [...tally.changes].map(([change, count]) => `${change} ${count}`).join(', ');
-  return (
-    `${history.operations.length} operations (${describeOutcomes(history.operations)}); ` +
-    `${tally.scans} scans (${tally.failedScans} failed); ` +
-    `${changes === '' ? '' : `partitions: ${changes}; `}faults: ${kinds}; ${violationsOf(result)} violations`
-  );
 }

@@ -161,11 +161,13 @@ test.each([
     const isClusterOpen = opens(n1) && opens(n2);
     const node = cluster.node('n1');
     if (opens(n1)) expect(() => node.handler('/logs')).toThrow('invalid handler options');
+    const login = { authorize: () => undefined };
+    if (!hasSecret) expect(() => node.handler('/logs', login)).toThrow('authorize needs a cluster secret');
     const entries = [
       { entry: 'node', url: node.url, isOpen: isClusterOpen },
       { entry: 'open mount', url: await mount(node, { open: true }), isOpen: isClusterOpen },
       ...(opens(n1) ? [] : [{ entry: 'mount', url: await mount(node), isOpen: false }]),
-      { entry: 'mount with a login', url: await mount(node, { authorize: () => undefined }), isOpen: false },
+      ...(hasSecret ? [{ entry: 'mount with a login', url: await mount(node, login), isOpen: false }] : []),
     ];
     for (const access of hasSecret ? SETTINGS : [undefined]) {
       const gateway = await createGateway({

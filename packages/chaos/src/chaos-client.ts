@@ -179,7 +179,7 @@ export class ChaosClient {
     // Only full scans are reversed: with a limit, a reverse scan would cover a different range.
     const reverse = isAll && seeded.below(2) === 0;
     const start = judge.begin(name, from);
-    const limit = isAll ? undefined : PAGE_RECORDS;
+    const limit = from === undefined ? undefined : PAGE_RECORDS;
     const records: ScannedRecord[] = [];
     tally.scans++;
     try {

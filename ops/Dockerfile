@@ -24,7 +24,7 @@ RUN cargo build --release --locked --package mendlog-merkle-napi && \
   mv target/release/libmendlog_merkle_napi.so /addon.node && rm --recursive target
 
 FROM tools AS build
-COPY LICENSE THIRD-PARTY-NOTICES.txt README.md tsconfig.base.json tsconfig.json ./
+COPY LICENSE THIRD-PARTY-NOTICES.txt README.md tsconfig*.json ./
 COPY scripts scripts
 COPY packages packages
 RUN npm run prepare && node scripts/pack.mjs --no-native && tar --extract --file mendlog-*.tgz && \

@@ -69,12 +69,7 @@ function compile(folder) {
   const config = {
     extends: '../../tsconfig.base.json',
     compilerOptions: {
-      composite: false,
-      emitDeclarationOnly: false,
-      rewriteRelativeImportExtensions: true,
-      rootDir: '.',
       outDir: 'out',
-      tsBuildInfoFile: null,
       types: ['node'],
     },
     include: ['*.ts'],

@@ -101,6 +101,7 @@ function buildDigest() {
     'package.json',
     'tsconfig.json',
     'tsconfig.base.json',
+    'tsconfig.package.json',
     'scripts/rolldown.config.mjs',
     'scripts/inlined-packages.mjs',
     // The kernel and the console are built separately, and copied into the package.

@@ -22,7 +22,12 @@ function fileToRead(file) {
 function createProgram() {
   const { config } = ts.readConfigFile(path.join(root, 'tsconfig.base.json'), ts.sys.readFile);
   // Without stableTypeOrdering, an unrelated change can reorder the members of a union.
-  const settings = { ...config.compilerOptions, types: ['node'], stableTypeOrdering: true };
+  const settings = {
+    ...config.compilerOptions,
+    types: ['node'],
+    allowImportingTsExtensions: true,
+    stableTypeOrdering: true,
+  };
   const { options } = ts.convertCompilerOptionsFromJson(settings, root);
   const host = { ...ts.createCompilerHost(options), getCurrentDirectory: () => root };
   const cache = ts.createModuleResolutionCache(root, host.getCanonicalFileName, options);

@@ -30,6 +30,7 @@ test('every optional property of an argument of the package accepts undefined', 
     const node = symbol.declarations?.[0];
     const file = relative(ROOT, node?.getSourceFile().fileName ?? 'node_modules');
     if (node === undefined || file.includes('node_modules') || seen[role].has(node)) return;
+    if (symbol.name.startsWith('#')) return;
     seen[role].add(node);
     const type = checker.getTypeOfSymbol(symbol);
     const isOptional = (symbol.flags & ts.SymbolFlags.Optional) !== 0;

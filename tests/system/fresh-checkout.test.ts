@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { PNPM, Project } from './support/project.ts';
 
 const INSTALLS = 'Installing the dependencies';
-const BUILDS = 'Building the packages';
+const BUILDS = 'Building the package';
 const onNode = (version: string): string => `PATH="$NODE_VERSIONS/${version}/bin:$PATH"`;
 
 test("fresh checkout: the README's first block, pasted into zsh, heals and passes the quick tests (node=26)", async () => {

@@ -24,6 +24,7 @@ export const GATE = slow(
   'packages/node/test/repair/recovery/recovery',
   'tests/commands/demo',
   // Calls are linearizable and appends are stored once, also while partitions and members change.
+  'packages/sim/test/simulator',
   'packages/sim/test/mutations',
   'packages/client/test/pino-transport',
   'packages/node/test/quorum/keyed-view',
@@ -31,6 +32,8 @@ export const GATE = slow(
   'packages/node/test/cluster/moves/membership',
   'packages/node/test/extensions/search/query',
   // Acknowledged records survive crashes, upgrades and restores.
+  'tests/cluster/kill-during-writes',
+  'packages/storage/test/store',
   'packages/storage/test/store-model',
   'packages/storage/test/store-crash',
   'packages/storage/test/old-formats/migration',

@@ -224,7 +224,8 @@ test.each([false, true])(
       expect.stringContaining('give the node a secret'),
     ]);
     for (const path of ['/trpc', '/trpc/binary']) expect((await upgrade(node.url + path)).status).toBe(401);
-    await using direct = createClient({ nodes: [node.url] });
+    // A refused client tries again until its timeout.
+    await using direct = createClient({ nodes: [node.url], timeoutMs: 1000 });
     await expect(direct.partition('audit').read(1)).rejects.toThrow('its own port is closed');
     expect(await statusOf(`${node.url}/readyz`)).toBe(200);
 

@@ -1,5 +1,5 @@
 // Tests the storage conformance suite itself: each engine of broken-engines.ts must fail it.
-// packages/storage/test/store.test.ts runs the suite on the real engines.
+// packages/storage/test/store.slow.test.ts runs the suite on the real engines.
 import { describe, expect, test } from 'vitest';
 import { memoryEngine } from '../../core/test/support/memory-engine.ts';
 import { storeConformance } from '../src/conformance/index.ts';

@@ -1,4 +1,4 @@
-// Conditional writes on real nodes, through the typed client. takeovers.test.ts covers failures.
+// Conditional writes on real nodes, through the typed client. takeovers.slow.test.ts covers failures.
 
 import { bytesCodec, type Client, createClient, type MendlogError } from '@mendlog/client';
 import { BALLOTS_PARTITION, ballotsOf } from '@mendlog/core/extensions';

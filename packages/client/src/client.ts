@@ -39,7 +39,12 @@ import type { CircuitEvent } from './connections/circuit-breaker.ts';
 import { type LocalNode, NodePool } from './connections/pick-and-pool-nodes.ts';
 import { ConsumerAdmin } from './consumers/consumer-admin.ts';
 import { ConsumerGroup } from './consumers/consumer-group.ts';
-import { type ConsumePatternOptions, GROUP_OPTION_NAMES, groupSettings } from './consumers/group-options.ts';
+import {
+  type ConsumePatternOptions,
+  checkedPatterns,
+  GROUP_OPTION_NAMES,
+  groupSettings,
+} from './consumers/group-options.ts';
 import {
   type ConsumeContext,
   type ConsumeHandler,
@@ -50,10 +55,13 @@ import {
 } from './consumers/handlers.ts';
 import { runningConsumersOf } from './consumers/running-consumers.ts';
 import { copyOptions } from './copy-options.ts';
+import type { TailedRecord } from './partition.ts';
 import { type ConsumedRecord, Partition } from './partition.ts';
+import { abortableIterator } from './reads/abortable-iterator.ts';
 import { batchingIdReads } from './reads/id-read-batcher.ts';
 import { KeyReadBatcher } from './reads/key-read-batcher.ts';
 import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.ts';
+import { pagesOfPatterns, TAIL_PATTERN_OPTION_NAMES, type TailPatternOptions } from './reads/tail-options.ts';
 import { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import { PendingWrites } from './writes/pending-writes.ts';
 import { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-limits-and-backoff.ts';
@@ -127,6 +135,15 @@ export interface Client extends AsyncDisposable {
     handler: ConsumeHandler<ConsumedRecord<T>, ConsumeContext>,
     options?: ConsumePatternOptions<T>,
   ): Promise<void>;
+  /**
+   * Streams the records of all partitions that match names or `prefix*` patterns, including those that are created
+   * later. Each partition's records come in order. A record's cursor resumes by time, and repeats about ten seconds.
+   * Throws like `partition.tail()`.
+   */
+  tail<T = unknown>(
+    partitions: string | readonly string[],
+    options?: TailPatternOptions<T>,
+  ): AsyncGenerator<TailedRecord<T>, void, undefined>;
   /**
    * Runs a query, which is a filter followed by optional pipes, on the fields detected in log lines.
    * Partitions are names or `prefix*` patterns. Returns a page of the newest rows, or all rows of an
@@ -314,6 +331,16 @@ export function createClientOn(
     );
   }
 
+  function tail<T>(patterns: string | readonly string[], options: TailPatternOptions<T> = {}) {
+    checkNames('tail', options, TAIL_PATTERN_OPTION_NAMES);
+    const [names, codec] = [checkedPatterns(patterns), codecOf(options)];
+    const given = { ...options, from: copyOptions(options.from) };
+    return abortableIterator(options.signal, (signal) => {
+      const pages = pagesOfPatterns(names, { pool, seen, consistency }, { ...given, signal });
+      return Partition.tailed(pages, (name) => partition(name, { codec }), given);
+    });
+  }
+
   const searches = new Searches(pool, consistency);
   const tokenChanges = new TokenAdmin(pool);
 
@@ -339,6 +366,7 @@ export function createClientOn(
       await consume(patterns, name, handlingRecords(handler, pool.runtime), options),
     consume: async (patterns, name, handler, options) =>
       await consume(patterns, name, handlingBatches(handler), options),
+    tail,
     query: (names, query, options) => searches.query(names, query, options),
     search: (names, query, options) => searches.search(names, query, options),
     erase: (names, filter, options) => eraseMatches({ pool, searches }, names, filter, options),

@@ -26,7 +26,7 @@ export type {
   WipeStatus,
 } from '@mendlog/node';
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
-export type { LostRecord, TailCursor, TailGap, TailPlace, VersionRun } from '@mendlog/transport/tail';
+export type { LostRecord, TailBeginning, TailCursor, TailGap } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
 export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.ts';
 export type { ErasedMatches, EraseMatchesOptions, EraseOptions, EraseReceipt } from './admin/erase.ts';
@@ -64,6 +64,6 @@ export type { ConsumedRecord, Partition, TailedRecord } from './partition.ts';
 export type { ReadRecord } from './reads/record-decoder.ts';
 export type { Entry } from './reads/record-listings.ts';
 export type { QueryOptions, SearchHit, SearchOptions } from './reads/search.ts';
-export type { TailOptions } from './reads/tail-options.ts';
+export type { TailOptions, TailPatternOptions } from './reads/tail-options.ts';
 export { AppendAllError, type WriteSettled } from './writes/settled-writes.ts';
 export type { WriteResult } from './writes/write-run.ts';

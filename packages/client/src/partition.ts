@@ -35,7 +35,7 @@ import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
 import { uidOf } from '@mendlog/transport/record-uid';
-import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
+import type { TailCursor } from '@mendlog/transport/tail';
 import { type EraseOptions, eraseWithCopies } from './admin/erase.ts';
 import type { PartitionAdmin } from './admin/partition-admin.ts';
 import {
@@ -78,7 +78,12 @@ import type { ReadById } from './reads/id-read-batcher.ts';
 import type { KeyReadBatcher } from './reads/key-read-batcher.ts';
 import { type ReadRecord, RecordDecoder } from './reads/record-decoder.ts';
 import { type Entry, listEntries, type RecordSource, scanRecords } from './reads/record-listings.ts';
-import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.ts';
+import {
+  type CursoredPage,
+  pagesOfPartition,
+  TAIL_OPTION_NAMES,
+  type TailOptions,
+} from './reads/tail-options.ts';
 import { schemaIssues } from './schema-issues.ts';
 import type { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
@@ -99,7 +104,9 @@ export type ConsumedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) 
  * its `cursor` to `tail({ from })` to resume after it.
  */
 export type TailedRecord<T> = ConsumedRecord<T> & {
-  /** Pass it to `tail({ from: cursor })` to resume after this record. Serializable as JSON. */
+  /** The name of the record's partition. */
+  readonly partition: string;
+  /** Pass it to `tail({ from: cursor })` to resume after this record. A short string. */
   readonly cursor: TailCursor;
 };
 
@@ -460,31 +467,37 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Streams records as they arrive at one replica, at least once each, until you exit the loop or abort the
-   * signal. Reconnects and fails over automatically. Throws UNAVAILABLE if no replica is reachable for
+   * Streams records in order, at least once each, until you exit the loop or abort the signal. Reconnects and fails
+   * over automatically. Throws UNAVAILABLE if no majority of the replicas is reachable for
    * `patienceMs`, CLOSED if the client is closed, UNAUTHORIZED or FORBIDDEN without access, BAD_REQUEST for another
    * partition's cursor, MALFORMED if the codec cannot decode a value, and RECORDS_MISSED at a gap.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
     const given = copyOptions(options);
-    return abortableIterator(options.signal, (signal) =>
-      flattenPages(this.#tailed(tailPages(this.name, this.#options, { ...given, signal }), given)),
-    );
+    return abortableIterator(options.signal, (signal) => {
+      const pages = pagesOfPartition(this.name, this.#options, { ...given, signal });
+      return Partition.tailed(pages, () => this, given);
+    });
   }
 
-  async *#tailed(
-    pages: AsyncIterable<Iterable<TailedFrame>>,
-    options: TailOptions,
-  ): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
-    for await (const page of pages) yield this.#tailedOf(page, options);
-  }
-
-  *#tailedOf(page: Iterable<TailedFrame>, options: TailOptions): Generator<TailedRecord<T>, void, undefined> {
-    for (const { frame, cursor } of page) {
-      const record = this.#arrived(frame, options.onUnreadable);
-      if (record !== undefined) yield Object.assign(record, { cursor });
+  /** @internal */
+  static tailed<T, Input>(
+    pages: AsyncIterable<CursoredPage>,
+    partitionOf: (name: string) => Partition<T, Input>,
+    { onUnreadable }: Pick<TailOptions, 'onUnreadable'>,
+  ): AsyncGenerator<TailedRecord<T>, void, undefined> {
+    function* recordsOf({ partition, records }: CursoredPage): Generator<TailedRecord<T>, void, undefined> {
+      const source = partitionOf(partition);
+      for (const { frame, cursor } of records) {
+        const record = source.#arrived(frame, onUnreadable);
+        if (record !== undefined) yield Object.assign(record, { partition, cursor });
+      }
     }
+    async function* decoded(): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
+      for await (const page of pages) yield recordsOf(page);
+    }
+    return flattenPages(decoded());
   }
 
   #arrived(frame: Uint8Array, onUnreadable: TailOptions['onUnreadable']): ConsumedRecord<T> | undefined {

@@ -98,7 +98,6 @@ export type {
   Page,
   PartitionSummary,
   RangeScan,
-  RecordArrivals,
   Store,
   StoredHintBatch,
   TailPage,

@@ -12,12 +12,28 @@ export function findsKeysOnlyByTokenId({ release = 0 }: { readonly release?: num
   return release < RELEASE;
 }
 
+/** Whether a server of ff76e69 lacks a call. A tail then waits for an upgraded one, as in an outage. */
+export function isUnknownCall({ code }: MendlogError): boolean {
+  return code === 'NOT_FOUND';
+}
+
+const READER_CALLS = /^(leases\.\w+|(batches|relay)\.(tail|tailEnd)|relay\.heads)$/;
+
+/** Returns the error for a call with which ff76e69 tails or consumes. It retries that one, and so loses nothing. */
+export function refusalOfCall(path: string): MendlogError | undefined {
+  if (!READER_CALLS.test(path)) return undefined;
+  return new MendlogError(
+    'UNAVAILABLE',
+    'this node serves tails and consumers only to its own release: upgrade the client',
+  );
+}
+
 /**
  * Resolves a call that ff76e69 lacks to undefined. For `snapshotPage`, a node then reads the page itself, and a gateway
  * reads an ordinary one.
  */
 export function unlessUnknownCall(thrown: unknown): undefined {
-  if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
+  if (!isUnknownCall(toMendlogError(thrown))) throw thrown;
 }
 
 /** Matches a caller's offer or a server's refusal whose latest protocol version, which comes first, is below 11. */

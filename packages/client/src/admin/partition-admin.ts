@@ -7,7 +7,7 @@ import { cursorPages, isDraining, MendlogError, unlessUnreachable } from '@mendl
 import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import { routeTo, tryRoutes } from '../connections/node-routes.ts';
+import { callsTo, tryRoutes } from '../connections/node-routes.ts';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type {
   ChangeOptions,
@@ -106,7 +106,7 @@ export class PartitionAdmin {
     const nodes = this.#pool.nodesFor('');
     await Promise.all(nodes.map((node) => tryRoutes(this.#pool, node)));
     const responses = await Promise.all(
-      nodes.map((node) => request(() => routeTo(this.#pool, node).calls().partitions)),
+      nodes.map((node) => request(() => callsTo(this.#pool, node).partitions)),
     );
     // The membership changed during the requests, so partitions may have moved between nodes.
     if (this.#pool.epoch !== epoch) return await this.#page(cursor);

@@ -3,46 +3,21 @@ import { MendlogError } from '@mendlog/core';
 import type { NodeConnection, NodePool, PoolNode } from './pick-and-pool-nodes.ts';
 import { type AddressedCalls, directCalls, type Relay } from './relay.ts';
 
-export interface NodeRoute {
-  readonly isRelayed: boolean;
-  isOpen(): boolean;
-  isResponsive(): boolean;
-  /** May throw UNREACHABLE. */
-  calls(): AddressedCalls;
-}
-
 /**
  * How long to wait for a direct connection before trying relays. The first direct attempt takes seconds to fail if a
  * firewall drops packets.
  */
 const HEAD_START_MS = 250;
 
-/** Returns the route to a node. If none works, returns the direct route, whose calls fail with the reason. */
-export function routeTo(pool: NodePool, { id, connection }: PoolNode): NodeRoute {
+/**
+ * Returns the calls to a node. If no route works, they are those of the direct route, which fail with the reason. Throws
+ * UNREACHABLE.
+ */
+export function callsTo(pool: NodePool, { id, connection }: PoolNode): AddressedCalls {
   const relay = leadsTo(connection, id) ? undefined : relayTo(pool, id);
-  if (relay === undefined)
-    return {
-      isRelayed: false,
-      isOpen: () => connection.isOpen && !isMisled(connection, id),
-      isResponsive: () => leadsTo(connection, id),
-      calls() {
-        if (!isMisled(connection, id)) return directCalls(connection.call);
-        throw new MendlogError(
-          'UNREACHABLE',
-          `${connection.url} leads to ${connection.node} instead of ${id}`,
-        );
-      },
-    };
-  const isOpen = (): boolean => pool.relays.includes(relay);
-  return {
-    isRelayed: true,
-    isOpen,
-    isResponsive: () => isOpen() && relay.reaches(id),
-    calls() {
-      if (isOpen()) return relay.callsTo(id);
-      throw new MendlogError('UNREACHABLE', `the connection to ${relay.connection.url} has closed`);
-    },
-  };
+  if (relay !== undefined) return relay.callsTo(id);
+  if (!isMisled(connection, id)) return directCalls(connection.call);
+  throw new MendlogError('UNREACHABLE', `${connection.url} leads to ${connection.node} instead of ${id}`);
 }
 
 /** Resolves once the node has a route, or all have been tried. Never rejects. */
@@ -61,7 +36,7 @@ function isMisled({ isOpen, node }: NodeConnection, id: string): boolean {
   return isOpen && (node ?? id) !== id;
 }
 
-export function leadsTo(connection: NodeConnection, id: string): boolean {
+function leadsTo(connection: NodeConnection, id: string): boolean {
   return connection.isResponsive && !isMisled(connection, id);
 }
 

@@ -2,25 +2,22 @@
  * Uses an open connection to a node or gateway as a relay to other nodes. While in use, a relay periodically asks that
  * process which nodes it can reach.
  */
-import { type MendlogError, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { TailCalls } from '@mendlog/transport/tail';
 
 /** The calls whose response depends on the node that serves them. */
-export interface AddressedCalls extends TailCalls {
+export interface AddressedCalls {
   readonly partitions: NodeCalls['partitions']['list'];
-  readonly heads: NodeCalls['relay']['heads'];
 }
 
 const REFRESH_MS = 500;
 /** How long a relay's list of reachable nodes stays fresh enough for choosing that relay. */
 const CURRENT_MS = 3000;
 
-export function directCalls({ batches, partitions, relay }: NodeCalls): AddressedCalls {
-  return { tail: batches.tail, tailEnd: batches.tailEnd, partitions: partitions.list, heads: relay.heads };
+export function directCalls({ partitions }: NodeCalls): AddressedCalls {
+  return { partitions: partitions.list };
 }
 
 /**
@@ -32,7 +29,6 @@ export class Relay {
   readonly #runtime: Runtime;
   #self: string | undefined;
   #nodes: readonly string[] = [];
-  #failure: MendlogError | undefined;
   #refreshing: Promise<void> | undefined;
   #askedMs = Number.NEGATIVE_INFINITY;
   #answeredMs = Number.NEGATIVE_INFINITY;
@@ -51,13 +47,6 @@ export class Relay {
     return this.#runtime.now() - this.#answeredMs < CURRENT_MS;
   }
 
-  /** The reason why this relay does not lead to a replica, for error messages. */
-  get obstacle(): string {
-    const { url, isResponsive } = this.connection;
-    if (!isResponsive) return `${url} does not respond`;
-    return this.#failure === undefined ? `${url} reaches none either` : `${url}: ${this.#failure.message}`;
-  }
-
   /** Whether the relay can reach a node, according to its last response. Also starts a refresh if one is due. */
   reaches(node: string): boolean {
     if (this.#runtime.now() - this.#askedMs >= REFRESH_MS) void this.refresh();
@@ -74,9 +63,8 @@ export class Relay {
       () => connection.isResponsive,
       (signal) => this.#ask(signal),
     )
-      .then(() => undefined, toMendlogError)
-      .then((failure) => {
-        this.#failure = failure;
+      .catch(() => {})
+      .then(() => {
         this.#refreshing = undefined;
       });
     await this.#refreshing;
@@ -85,9 +73,6 @@ export class Relay {
   callsTo(node: string): AddressedCalls {
     const { call } = this.connection;
     return {
-      tail: { subscribe: (query, how) => call.relay.tail.subscribe({ ...query, node }, how) },
-      tailEnd: { query: (query, how) => call.relay.tailEnd.query({ ...query, node }, how) },
-      heads: { query: (query, how) => call.relay.heads.query({ ...query, node }, how) },
       partitions: { query: (page, how) => call.relay.partitions.query({ ...page, node }, how) },
     };
   }

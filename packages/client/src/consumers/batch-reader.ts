@@ -1,86 +1,73 @@
 /**
  * Splits a tail into batches. It takes no records beyond the requested batch, so a batch's cursor covers no later
- * record.
+ * record. In a serial partition, a batch never ends inside a write (I38), and neither does a page.
  */
+import { isSerialPartition } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
+import { type Cursor, isSameUnit, type TailedFrame, type TailedPage } from '@mendlog/transport/tail';
 import type { ConsumeSettings } from './consume-options.ts';
 
 export interface Batch {
-  /** The records of the batch. Empty if nothing has arrived for a while. */
+  /** The records of the batch. Empty if only the cursor has moved. */
   readonly records: readonly TailedFrame[];
-  /** The cursor that resumes after this batch. Undefined while the tail has no position. */
-  readonly cursor: TailCursor | undefined;
-  /** Whether this is the first batch to end after `flush()`. */
-  readonly isFlushed: boolean;
+  /** The cursor that resumes after this batch. */
+  readonly cursor: Cursor;
+  /** Whether the batch completes the tail's backlog, and `onCaughtUp` is set. */
+  readonly isCaughtUp: boolean;
+  /** The partition's state, if the cursor covers all of it. */
+  readonly state: string | undefined;
 }
 
-type Limits = Pick<ConsumeSettings, 'batchRecordsMax' | 'batchBytesMax' | 'batchWaitMs'>;
-
-/**
- * The minimum wait before an empty batch is returned. It is just below the interval at which an idle tail compares its
- * replicas.
- */
-const IDLE_MS = 900;
-
 export class BatchReader {
+  /** Whether the tail has skipped records by their time. */
+  hasUsedTime = false;
   readonly #runtime: Runtime;
-  readonly #tail: Tail;
-  readonly #pages: AsyncIterator<Iterable<TailedFrame>>;
-  readonly #limits: Limits;
-  #page: Iterator<TailedFrame> | undefined;
+  readonly #pages: AsyncIterator<TailedPage, never>;
+  readonly #settings: ConsumeSettings;
+  /** The page that is being split, and the index of its next record. */
+  #page: TailedPage | undefined;
+  #at = 0;
+  #state: string | undefined;
+  #hasCaughtUp = false;
   #isFetching = false;
-  #isFlushing = false;
-  #emptySinceMs: number | undefined;
   #failure: { readonly thrown: unknown } | undefined;
   #wake = (): void => {};
 
-  /** Reads batches from `tail`. To stop the reader, abort the tail's signal. */
-  constructor(runtime: Runtime, tail: Tail, limits: Limits) {
+  /** To stop the reader, abort the tail's signal. */
+  constructor(runtime: Runtime, pages: AsyncIterator<TailedPage, never>, settings: ConsumeSettings) {
     this.#runtime = runtime;
-    this.#tail = tail;
-    this.#pages = tail.pages();
-    this.#limits = limits;
+    this.#pages = pages;
+    this.#settings = settings;
   }
 
-  /** Waits for the next batch, without the records that are not wanted. Rejects if the tail fails. */
-  async next(isWanted?: (frame: Uint8Array) => boolean): Promise<Batch> {
-    const { batchRecordsMax, batchBytesMax, batchWaitMs } = this.#limits;
+  /** Waits for the next batch. Rejects if the tail fails. */
+  async next(): Promise<Batch> {
+    const { partition, batchRecordsMax, batchBytesMax, batchWaitMs, onCaughtUp } = this.#settings;
+    const isSerial = isSerialPartition(partition);
     const records: TailedFrame[] = [];
-    let bytes = 0;
-    let untilMs = Number.POSITIVE_INFINITY;
-    this.#emptySinceMs = this.#runtime.now();
-    const endAt = (cursor: TailCursor | undefined): Batch => {
-      const isFlushed = this.#isFlushing;
-      this.#isFlushing = false;
-      return { records, cursor, isFlushed };
-    };
-    while (this.#page !== undefined || (!this.#isFlushing && (await this.#fetch(untilMs)))) {
-      const next = this.#page?.next();
-      if (next === undefined || next.done === true) {
-        this.#page = undefined;
-        continue;
+    let [bytes, untilMs] = [0, Number.POSITIVE_INFINITY];
+    let page = (await this.#fetch(untilMs)) as TailedPage;
+    for (;;) {
+      for (let last = records.at(-1); this.#at < page.records.length;) {
+        const record = page.records[this.#at] as TailedFrame;
+        const isFull = records.length >= batchRecordsMax || bytes >= batchBytesMax;
+        // @mutation batch-splits-write
+        if (last !== undefined && isFull && !(isSerial && isSameUnit(last.frame, record.frame)))
+          return { records, cursor: last.cursor, isCaughtUp: false, state: undefined };
+        if (last === undefined) untilMs = this.#runtime.now() + batchWaitMs;
+        records.push(record);
+        [last, bytes, this.#state] = [record, bytes + record.frame.length, undefined];
+        this.#at++;
       }
-      const { frame, cursor } = next.value;
-      if (isWanted?.(frame) === false) continue;
-      if (records.length === 0) untilMs = this.#runtime.now() + batchWaitMs;
-      this.#emptySinceMs = undefined;
-      records.push(next.value);
-      bytes += frame.length;
-      if (records.length >= batchRecordsMax || bytes >= batchBytesMax) return endAt(cursor);
+      [this.#page, this.#state] = [undefined, page.isCaughtUp ? page.state : this.#state];
+      this.#hasCaughtUp ||= page.isCaughtUp === true;
+      const isCaughtUp = page.isCaughtUp === true && onCaughtUp !== undefined;
+      const isFull = records.length >= batchRecordsMax || bytes >= batchBytesMax;
+      const isDone = isCaughtUp || isFull || (records.length === 0 && this.#hasCaughtUp);
+      const next = isDone ? undefined : await this.#fetch(untilMs, records.length > 0);
+      if (next === undefined) return { records, cursor: page.cursor, isCaughtUp, state: this.#state };
+      page = next;
     }
-    return endAt(this.#tail.cursor);
-  }
-
-  /** Ends the current or next batch without waiting for more records. */
-  flush(): void {
-    this.#isFlushing = true;
-    this.#wake();
-  }
-
-  /** Ends a batch that has been empty for a while, so that its cursor can be committed. */
-  endIfIdle(): void {
-    if (this.#emptySinceMs !== undefined && this.#runtime.now() - this.#emptySinceMs >= IDLE_MS) this.#wake();
   }
 
   /** Releases the tail's iterator. Call it only after the tail's signal has aborted. */
@@ -89,12 +76,12 @@ export class BatchReader {
   }
 
   /**
-   * Waits until `untilMs` for the next page, and resolves to whether it arrived. A page that was already received
-   * counts even if that time has passed.
+   * Waits until `untilMs` for the next page. A page that was already received counts even if that time has passed. With
+   * `hasRecords`, a failure of the tail is left for the next batch, so that the records before it are handled.
    */
-  async #fetch(untilMs: number): Promise<boolean> {
-    if (!this.#isFetching && this.#failure === undefined) void this.#fetchPage();
-    if (this.#failure === undefined) {
+  async #fetch(untilMs: number, hasRecords = false): Promise<TailedPage | undefined> {
+    if (this.#page === undefined && this.#failure === undefined) {
+      if (!this.#isFetching) void this.#fetchPage();
       const waitMs = untilMs - this.#runtime.now();
       await new Promise<void>((resolve) => {
         const timer =
@@ -106,14 +93,15 @@ export class BatchReader {
         };
       });
     }
-    if (this.#failure !== undefined) throw this.#failure.thrown;
-    return this.#page !== undefined;
+    if (this.#failure !== undefined && !hasRecords) throw this.#failure.thrown;
+    return this.#page;
   }
 
   async #fetchPage(): Promise<void> {
     this.#isFetching = true;
     try {
-      this.#page = (await this.#pages.next()).value?.[Symbol.iterator]();
+      [this.#page, this.#at] = [(await this.#pages.next()).value, 0];
+      this.hasUsedTime ||= this.#page.hasUsedTime === true;
     } catch (thrown) {
       this.#failure = { thrown };
     }

@@ -74,8 +74,8 @@ export interface ConsumeOptions {
 export interface ConsumeSettings extends ConsumeOptions {
   readonly partition: string;
   readonly consumer: string;
-  readonly sinceMs: number | undefined;
-  readonly startsAtEnd: boolean;
+  /** Where a new consumer begins. A number is a time. */
+  readonly start: 'start' | 'end' | number;
   readonly batchRecordsMax: number;
   readonly batchBytesMax: number;
   readonly batchWaitMs: number;
@@ -131,13 +131,12 @@ export function consumeSettings(
     checkRange('handlerTimeoutMs', options.handlerTimeoutMs, [1, DAY_MS]);
   if (options.leaseMs !== undefined)
     checkRange('leaseMs', options.leaseMs, [CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX]);
-  const startsAtEnd = from === 'end' || from === 'now';
+  const word = from === 'now' ? 'end' : from;
   return {
     ...options,
     partition,
     consumer,
-    sinceMs: from === 'start' || startsAtEnd ? undefined : timeOf('from', from, POSITION_WORDS),
-    startsAtEnd,
+    start: word === 'start' || word === 'end' ? word : timeOf('from', word, POSITION_WORDS),
     batchRecordsMax,
     batchBytesMax,
     batchWaitMs,

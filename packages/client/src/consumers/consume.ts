@@ -6,29 +6,19 @@
  * A term is the period for which one process holds the lease. Every committed cursor covers only records that some
  * process has handled. So it does not matter whose commit is the last: overlapping terms repeat records, but skip none.
  */
-import { frameCounter, isSerialPartition, refuseGap } from '@mendlog/core';
+import { frameCounter, refuseGap, refuseLoss } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
+import { type Cursor, outlineOf, type TailedFrame, tailPages } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { openTail } from '../reads/tail-options.ts';
+import { tailSourceOf } from '../reads/tail-source.ts';
 import { BatchReader } from './batch-reader.ts';
 import type { ConsumeSettings } from './consume-options.ts';
-import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.ts';
+import { ConsumerLease } from './consumer-lease.ts';
 import { BatchDelivery, type DeliveryParts } from './deliver-and-retry-batches.ts';
-import { SerialBatches } from './serial-batches.ts';
+import type { HeldLease, Progress, Term } from './held-lease.ts';
 
 /** How long a replica that still serves dropped or erased records gets to remove them. */
 const DROP_WAIT_MS = 250;
-/**
- * How long after the last handled record every cursor is still committed, because its positions in the other replicas
- * take a moment to catch up.
- */
-const FOLLOW_UP_MS = 3000;
-/**
- * The commit interval while no records arrive. It is long because an idle cursor moves with every write to other
- * partitions, including the consumer's own commits.
- */
-const IDLE_COMMIT_MS = 60_000;
 /** The minimum flow-control window, which holds two pages. Above that, the window is half a batch. */
 const WINDOW_BYTES_MIN = 256 * 1024;
 const GAP_ADVICE = 'pass onGap to continue, or move the consumer with mendlog consumers reset';
@@ -37,7 +27,7 @@ const GAP_ADVICE = 'pass onGap to continue, or move the consumer with mendlog co
 export interface Running {
   readonly pool: NodePool;
   readonly settings: ConsumeSettings;
-  readonly lease: ConsumerLease;
+  readonly lease: HeldLease;
   readonly delivery: Pick<BatchDelivery<never>, 'deliver'>;
 }
 
@@ -58,16 +48,13 @@ export async function consume<Item extends { readonly version: string }>(
 /** Runs one term of a consumer: reads, handles and commits batches while this process holds the lease. */
 export class ActiveConsumer {
   readonly #running: Running;
-  readonly #term: AcquiredTerm;
+  readonly #term: Term;
   /** Aborts when the consumer stops, the term is over, its batch is abandoned, or a renewal has failed for good. */
   readonly #ended: LinkedAbort;
   /** Aborts when the lease is no longer renewed. After a stop, that is only once the handler has returned. */
   readonly #unrenewed = new AbortController();
-  readonly #tail: Tail;
   readonly #batches: BatchReader;
-  readonly #serial: SerialBatches | undefined;
-  #position: number;
-  #committed: TailCursor | undefined;
+  #committed: Cursor;
   #uncommitted: Progress | undefined;
   /** Whether the uncommitted progress includes handled records, rather than only the movement of an idle cursor. */
   #hasHandled = false;
@@ -77,39 +64,26 @@ export class ActiveConsumer {
   #lowestPending = Number.POSITIVE_INFINITY;
   #failure: { readonly thrown: unknown } | undefined;
 
-  constructor(running: Running, term: AcquiredTerm) {
+  constructor(running: Running, term: Term) {
     const { pool, settings, lease } = running;
-    const { partition, onGap, onLost, onCaughtUp } = settings;
-    const { cursor: from = 'start', startsAfter, sinceMs, hasWaited, ignoresLowWater } = term;
+    const { partition, onGap, onLost = refuseLoss, onError } = settings;
     this.#running = running;
     this.#term = term;
-    this.#position = term.position;
     this.#committed = term.cursor;
     this.#ended = new LinkedAbort(settings.signal);
-    const { signal } = this.#ended;
-    const onOutage = (error: unknown): unknown => lease.isFailing || settings.onError(error);
-    this.#tail = openTail(partition, pool, {
-      from,
-      startsAfter,
-      sinceMs,
-      hasWaited,
-      ignoresLowWater,
-      onGap,
+    const source = tailSourceOf(pool, Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2));
+    const pages = tailPages(source, partition, {
+      from: term.cursor,
+      sinceMs: term.sinceMs,
       // A drop removes a partition on purpose, so the consumer continues with whatever is written to it later.
-      gapRule: (gap, reachedTo) =>
-        refuseGap(gap, Math.max(reachedTo, lease.droppedTo, this.#serial?.readTo ?? 0), GAP_ADVICE),
+      onGap: (gap, reachedTo) =>
+        onGap ? onGap(gap) : refuseGap(gap, Math.max(reachedTo, lease.droppedTo), GAP_ADVICE),
       onLost,
-      onBlocked: settings.onError,
-      onOutage,
-      onCaughtUp: onCaughtUp && ((): void => this.#batches.flush()),
-      onCompared: () => this.#batches.endIfIdle(),
-      windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
-      signal,
+      onOutage: (error) => void (lease.outage.isFailing || onError(error)),
+      signal: this.#ended.signal,
       patienceMs: Number.POSITIVE_INFINITY,
     });
-    this.#batches = new BatchReader(pool.runtime, this.#tail, settings);
-    const parts = { pool, partition, settings, signal, onOutage, tail: this.#tail, arrivals: this.#batches };
-    this.#serial = isSerialPartition(partition) ? new SerialBatches(parts, term) : undefined;
+    this.#batches = new BatchReader(pool.runtime, pages, settings);
   }
 
   async run(): Promise<void> {
@@ -122,11 +96,8 @@ export class ActiveConsumer {
     );
     await this.#untilEnded(() => this.#handleAll());
     await this.#batches.close();
-    const last = this.#uncommitted?.cursor ?? this.#committed;
-    const aligned = last && (await this.#tail.aligned(last));
     finished.abort();
     await keeping;
-    if (aligned !== undefined && aligned !== last) this.#reach(aligned);
     const releasing = lease
       .release(this.#term, this.#uncommitted, this.#hasHandled)
       .finally(() => settings.onActive?.(false));
@@ -156,10 +127,9 @@ export class ActiveConsumer {
   async #handleAll(): Promise<void> {
     const { pool, settings } = this.#running;
     const { signal } = this.#ended;
-    let [handledMs, committedMs] = [Number.NEGATIVE_INFINITY, pool.runtime.now()];
     settings.onActive?.(true);
     while (!signal.aborted) {
-      const { records, cursor, isFlushed } = await (this.#serial ?? this.#batches).next();
+      const { records, ...reached } = await this.#batches.next();
       if (records.length > 0) {
         for (const { frame } of records)
           this.#lowestPending = Math.min(this.#lowestPending, frameCounter(frame));
@@ -167,27 +137,20 @@ export class ActiveConsumer {
         // @mutation commit-before-handler
         await this.#deliver(records);
         this.#lowestPending = Number.POSITIVE_INFINITY;
-        handledMs = pool.runtime.now();
       }
-      if (cursor === undefined) continue;
-      this.#reach(cursor);
-      const nowMs = pool.runtime.now();
-      const isDue = isFlushed || nowMs - handledMs < FOLLOW_UP_MS || nowMs - committedMs >= IDLE_COMMIT_MS;
-      if (!isDue && outlineOf(cursor) === outlineOf(this.#committed)) continue;
+      const { cursor, isCaughtUp } = reached;
+      if (records.length === 0 && !isCaughtUp && outlineOf(cursor) === outlineOf(this.#committed)) continue;
+      this.#uncommitted = { ...reached, hasUsedTime: this.#batches.hasUsedTime };
       if (!(await this.#renew())) return;
-      committedMs = nowMs;
-      if (isFlushed) settings.onCaughtUp?.();
+      if (isCaughtUp) settings.onCaughtUp?.();
     }
   }
 
   async #deliver(records: readonly TailedFrame[]): Promise<void> {
     const frames = records.map(({ frame }) => frame);
-    let handled = 0;
     const onProgress = (done: number): void => {
-      let highest = 0;
-      for (; handled < done; handled++)
-        highest = Math.max(highest, frameCounter(frames[handled] as Uint8Array));
-      this.#reach((records[done - 1] as TailedFrame).cursor, highest);
+      const { cursor } = records[done - 1] as TailedFrame;
+      this.#uncommitted = { cursor, hasUsedTime: this.#batches.hasUsedTime };
       this.#hasHandled = true;
     };
     const confirm = async (): Promise<void> => {
@@ -201,15 +164,6 @@ export class ActiveConsumer {
     const lost = this.#unrenewed.signal;
     await this.#running.delivery.deliver({ frames, signal, lost, onProgress, confirm, abandon });
     onProgress(frames.length);
-  }
-
-  /** Notes that everything up to the cursor is handled. */
-  #reach(cursor: TailCursor, highestCounter = 0): void {
-    const { seenTo = 0 } = cursor;
-    // If `seenTo` went back, the cluster may have been restored from a backup and be reusing counters.
-    if (seenTo < ((this.#uncommitted?.cursor ?? this.#committed)?.seenTo ?? 0)) this.#position = 0;
-    this.#position = Math.max(this.#position, highestCounter, seenTo);
-    this.#uncommitted = { cursor, position: this.#position, hasUsedLowWater: this.#tail.hasUsedLowWater };
   }
 
   /** Renews the lease and commits. Resolves to whether the term continues. */
@@ -234,10 +188,4 @@ export class ActiveConsumer {
     do await this.#running.lease.keep(this.#term, () => this.#hasHandled || this.#isDropped, signal);
     while (!signal.aborted && (await this.#renew().catch(unlessStopped)));
   }
-}
-
-/** The parts of a cursor that do not move while its partition is idle. */
-function outlineOf(cursor: TailCursor | undefined): string {
-  const { storeId, others = [], lowWater, seenTo, trimmedTo, purgedTo } = cursor ?? {};
-  return [storeId, ...others.map((place) => place.storeId), lowWater, seenTo, trimmedTo, purgedTo].join();
 }

@@ -24,10 +24,10 @@ import {
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ConsumeSettings } from './consume-options.ts';
-import { expectTransient } from './consumer-lease.ts';
 import { type DeadLetter, putDeadLetter } from './dead-letter.ts';
 import { HandlerAttempt } from './handler-attempt.ts';
 import type { ConsumeContext, Handling } from './handlers.ts';
+import { expectTransient } from './held-lease.ts';
 import { isOverwritten, missingAmong } from './removed-records.ts';
 
 /** A batch to deliver, with its links to the current term (the period in which this process holds the lease). */
@@ -101,6 +101,11 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     return this.#busySinceMs;
   }
 
+  /** Whether there are failed attempts to remember. */
+  get hasFailed(): boolean {
+    return this.#failures !== undefined;
+  }
+
   /** When the failed batch may be retried, or 0 if no backoff applies. */
   get retryAtMs(): number {
     return this.#failures?.retryAtMs ?? 0;
@@ -121,7 +126,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       if (this.retryAtMs > 0) await runtime.pause(Math.max(0, this.retryAtMs - runtime.now()), batch.signal);
       const isExhausted = (this.#failures?.count ?? 0) >= attemptsMax;
       const next = isExhausted ? left.slice(0, 1) : left;
-      // Like a tail, a retry does not need a quorum.
+      // A retry goes ahead even if the check fails.
       if (!isJustRead && (await this.#isOutdated(next, batch.signal).catch(() => false)))
         await batch.abandon();
       await this.#step(batch, () => (isExhausted ? this.#isolate(batch, left) : this.#attempt(batch, left)));

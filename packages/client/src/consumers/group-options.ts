@@ -1,9 +1,15 @@
 /** The options of `client.consume()`. */
 import { MendlogError } from '@mendlog/core';
-import { allowsPartition, isPartitionPattern } from '@mendlog/core/cluster';
+import { isPartitionPattern } from '@mendlog/core/cluster';
 import { checkConsumerName } from '@mendlog/core/extensions';
 import type { Codec, Schema } from '../codec.ts';
-import { CONSUME_OPTION_NAMES, type ConsumeOptions, checkRange, consumeSettings } from './consume-options.ts';
+import {
+  CONSUME_OPTION_NAMES,
+  type ConsumeOptions,
+  type ConsumeSettings,
+  checkRange,
+  consumeSettings,
+} from './consume-options.ts';
 
 /** The options of `client.consumeEach()` and `client.consume()`. Those for one partition apply to each. */
 export interface ConsumePatternOptions<T = unknown>
@@ -17,7 +23,7 @@ export interface ConsumePatternOptions<T = unknown>
   /** Validates the decoded values. */
   readonly schema?: Schema<T> | undefined;
   /**
-   * Called with true when this process starts consuming a partition, and with false when it releases that partition.
+   * Called with true when this process begins a turn at a partition, and with false when that ends.
    */
   readonly onActive?: ((isActive: boolean, partition: string) => void) | undefined;
   /**
@@ -35,7 +41,7 @@ export interface ConsumePatternOptions<T = unknown>
 export interface GroupSettings extends Omit<ConsumePatternOptions, 'codec' | 'schema'> {
   readonly patterns: readonly string[];
   readonly consumer: string;
-  readonly startsAtEnd: boolean;
+  readonly start: ConsumeSettings['start'];
   readonly concurrency: number;
   readonly except: readonly string[];
   readonly onError: (error: unknown, partition?: string) => void;
@@ -65,13 +71,13 @@ export function groupSettings<T>(
       process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
   } = options;
   checkRange('concurrency', concurrency, [1, 256]);
-  const { startsAtEnd } = consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
+  const { start } = consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
   const left = [except, deadLetter].flat();
   return {
     ...options,
     patterns,
     consumer,
-    startsAtEnd,
+    start,
     concurrency: Math.floor(concurrency),
     onError,
     except: left.length === 0 ? left : checkedPatterns(left),
@@ -86,10 +92,4 @@ export function checkedPatterns(partitions: string | readonly string[]): string[
   if (patterns.length > 0 && patterns.every((one) => typeof one === 'string' && isPartitionPattern(one)))
     return patterns;
   throw new MendlogError('BAD_REQUEST', 'expected partition names, or prefixes followed by *, such as api*');
-}
-
-/** Whether the consumer is to run on this partition. */
-export function covers({ patterns, except }: GroupSettings, partition: string): boolean {
-  const matches = (read: readonly string[]): boolean => allowsPartition({ read }, 'read', partition);
-  return matches(patterns) && !matches(except);
 }

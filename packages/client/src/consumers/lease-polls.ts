@@ -7,15 +7,14 @@ import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted, untilSilent } from '@mendlog/transport/abort-signals';
 import { perPool } from '../connections/per-pool.ts';
-import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 type Send<Result> = (
-  calls: NodeCalls['leases'],
+  calls: NodeCalls['consuming'],
   how: { timeoutMs: number; signal: AbortSignal },
 ) => Promise<Result>;
 type Wanted = [partition: string, name: string];
 type Held = [...Wanted, owner: string, generation: string];
-type LeaseState = readonly [isFree: boolean, seenTo: number];
 
 /** A lease that takes part in the polls, with callbacks for their results. If a callback throws, the wait rejects. */
 interface Waiter<Lease, State> {
@@ -31,14 +30,24 @@ const RETRY_MS = 250;
 const CALL_TIMEOUT_MS = 5000;
 
 /** Sends a lease call to the node that coordinates the consumers, with retries: every lease call is safe to repeat. */
-export function callLeases<Result>(pool: NodePool, send: Send<Result>): Promise<Result> {
-  return pool.read(CONSUMERS_PARTITION, (connection) =>
+export function callLeases<Result>(
+  pool: NodePool,
+  send: Send<Result>,
+  signal?: AbortSignal,
+): Promise<Result> {
+  const sendTo = (connection: NodeConnection): Promise<Result> =>
     untilSilent(
       pool.runtime,
       () => connection.isResponsive,
-      (signal) => send(connection.call.leases, { timeoutMs: CALL_TIMEOUT_MS, signal }),
-    ),
-  );
+      (silent) => {
+        const how = {
+          timeoutMs: CALL_TIMEOUT_MS,
+          signal: signal ? AbortSignal.any([silent, signal]) : silent,
+        };
+        return send(connection.call.consuming, how);
+      },
+    );
+  return untilAborted(signal, () => pool.read(CONSUMERS_PARTITION, sendTo, signal));
 }
 
 class LeasePoll<Lease, State> {
@@ -55,7 +64,7 @@ class LeasePoll<Lease, State> {
   }
 
   /** Polls once, and resolves to the state of each lease. */
-  async ask(leases: readonly Lease[]): Promise<State[]> {
+  async #ask(leases: readonly Lease[]): Promise<State[]> {
     const pages: Promise<State[]>[] = [];
     for (let at = 0; at < leases.length; at += LIMITS.rangesMax)
       pages.push(callLeases(this.#pool, this.#sender(leases.slice(at, at + LIMITS.rangesMax))));
@@ -90,7 +99,7 @@ class LeasePoll<Lease, State> {
       await this.#pool.runtime.pause(pauseMs, signal);
       const waiters = signal.aborted ? [] : [...this.#waiters.keys()];
       try {
-        const states = await this.ask(waiters.map(({ lease }) => lease));
+        const states = await this.#ask(waiters.map(({ lease }) => lease));
         for (const [i, waiter] of waiters.entries())
           this.#tell(waiter, () => waiter.onState(states[i] as State));
         pauseMs = this.#intervalMs;
@@ -117,7 +126,8 @@ interface LeasePolls {
    * if the lease was not renewed.
    */
   readonly held: LeasePoll<Held, number | null>;
-  readonly wanted: LeasePoll<Wanted, LeaseState>;
+  /** Each result is whether the lease is free. */
+  readonly wanted: LeasePoll<Wanted, boolean>;
 }
 
 export const leasePollsOf: (pool: NodePool) => LeasePolls = perPool((pool) => ({

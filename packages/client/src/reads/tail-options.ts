@@ -1,38 +1,48 @@
-/** `partition.tail()`: its options and their defaults. */
+/** `partition.tail()` and `client.tail()`: their options and defaults. */
 
 import { types } from 'node:util';
-import { decodeItems, type MendlogError, namesOf, refuseGap, refuseLoss } from '@mendlog/core';
-import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { LostRecord } from '@mendlog/transport/tail';
+import { type MendlogError, namesOf, refuseGap, refuseLoss } from '@mendlog/core';
+import type { Level } from '@mendlog/core/quorum';
 import {
-  checkCursor,
-  startAtTime,
-  Tail,
+  AT_START,
+  atTime,
+  cursorFormatter,
+  type LostRecord,
+  nameOfPatterns,
+  parseCursor,
+  patternPages,
+  type TailBeginning,
   type TailCursor,
-  type TailedFrame,
   type TailGap,
   type TailSettings,
-  type TailStart,
+  tailPages,
 } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.ts';
+import type { Codec, Schema } from '../codec.ts';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { SeenCounters } from '../writes/seen-counters.ts';
-import { tailNodesOf } from './tail-nodes.ts';
+import { startAtCall } from './call-start.ts';
+import { tailSourceOf } from './tail-source.ts';
 
 /** The options of `partition.tail()`. */
 export interface TailOptions {
   /**
    * Where to start. `end` (default), or its synonym `now`: records whose append starts after `tail()` is called.
-   * `start`: all existing records too. A `Date`: those written at or after that time. A cursor: the records after the
-   * one it came from.
+   * `start`: all existing records too. A `Date`: those written at or after that time. A record's cursor or version:
+   * the records after that one.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | TailCursor | undefined;
-  /** How long to retry without a reachable replica before throwing UNAVAILABLE. Defaults to 60,000. */
+  /** How long to retry without a majority of the replicas before throwing UNAVAILABLE. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
   /** Aborts the tail, even while it is waiting. It then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Called once a tail from the end has reached the nodes. */
+  /** Called once the tail has reached the nodes. */
   readonly onBegin?: (() => void) | undefined;
+  /**
+   * Called before `onBegin` if the partition's first records had been removed by then. If `trimmedTo` equals `head`, all
+   * have expired, whereas the tail of a partition that was never written just waits.
+   */
+  readonly onTrimmed?: ((beginning: TailBeginning) => void) | undefined;
   /**
    * Called when a trim or purge has removed records that the tail had not delivered. The tail continues,
    * unless this throws. Without this callback, it throws RECORDS_MISSED.
@@ -52,75 +62,97 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
   patienceMs: true,
   signal: true,
   onBegin: true,
+  onTrimmed: true,
   onGap: true,
   onLost: true,
   onUnreadable: true,
 });
 
-/** Yields the pages of `partition.tail()`. The caller must consume each page fully before requesting the next. */
-export function tailPages(
+/** The options of `client.tail()`. */
+export interface TailPatternOptions<T = unknown> extends Omit<TailOptions, 'onTrimmed'> {
+  /** Decodes the values. They are JSON by default. */
+  readonly codec?: Codec<T> | undefined;
+  /** Validates the decoded values. */
+  readonly schema?: Schema<T> | undefined;
+}
+
+export const TAIL_PATTERN_OPTION_NAMES: ReadonlySet<string> = new Set([
+  ...TAIL_OPTION_NAMES.difference(new Set(['onTrimmed'])),
+  'codec',
+  'schema',
+]);
+
+/** Records of one partition, each with the text of its cursor. */
+export interface CursoredPage {
+  readonly partition: string;
+  readonly records: readonly { readonly frame: Uint8Array; readonly cursor: TailCursor }[];
+}
+
+interface TailParts {
+  readonly pool: NodePool;
+  readonly seen: SeenCounters;
+  readonly consistency: Level | undefined;
+}
+
+/** Yields the pages of `partition.tail()`. A tail from the end starts at this call. */
+export function pagesOfPartition(
   partition: string,
-  { pool, seen }: { readonly pool: NodePool; readonly seen: SeenCounters },
+  parts: TailParts,
   options: TailOptions,
-): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
-  return pagesOf(partition, pool, {
-    ...options,
-    call: { atMs: pool.runtime.now(), seenTo: seen.of(partition) },
-  });
+): AsyncGenerator<CursoredPage> {
+  const atCall = startAtCall(parts.pool, { partition, seenTo: parts.seen.of(partition) }, options.signal);
+  return (async function* () {
+    const settings = settingsOf(partition, parts, options, atCall);
+    const textOf = cursorFormatter(partition, settings.sinceMs);
+    for await (const { records } of tailPages(tailSourceOf(parts.pool), partition, settings))
+      yield { partition, records: records.map(({ frame, cursor }) => ({ frame, cursor: textOf(cursor) })) };
+  })();
 }
 
-async function* pagesOf(
-  partition: string,
-  pool: NodePool,
-  options: TailOptions & Pick<TailSettings, 'call'>,
-): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
-  const { from: given = 'end', signal } = options;
-  const from = given === 'end' ? 'now' : given;
-  if (types.isDate(from)) {
-    const start = await untilAborted(signal, () => startAt(partition, pool, timeOf('from', from)));
-    return yield* openTail(partition, pool, { ...options, ...start }).pages();
-  }
-  if (from !== 'now' && from !== 'start') checkCursor(partition, from);
-  await untilAborted(signal, () => pool.ready());
-  yield* openTail(partition, pool, { ...options, from }).pages();
+/** Like pagesOfPartition(), for `client.tail()`. */
+export function pagesOfPatterns(
+  patterns: readonly string[],
+  parts: TailParts,
+  options: Omit<TailPatternOptions, 'codec' | 'schema'>,
+): AsyncGenerator<CursoredPage> {
+  const atCall = startAtCall(parts.pool, { partition: '', seenTo: 0 }, options.signal);
+  return (async function* () {
+    const name = nameOfPatterns(patterns);
+    const settings = { ...settingsOf(name, parts, options, atCall), onBegin: options.onBegin };
+    const textOf = cursorFormatter(name, settings.sinceMs);
+    for await (const { partition, records, cursor } of patternPages(
+      tailSourceOf(parts.pool),
+      patterns,
+      settings,
+    )) {
+      if (partition === undefined || records.length === 0) continue;
+      const text = textOf(cursor);
+      yield { partition, records: records.map(({ frame }) => ({ frame, cursor: text })) };
+    }
+  })();
 }
 
-async function startAt(partition: string, pool: NodePool, sinceMs: number): Promise<TailStart> {
-  await pool.ready();
-  return await startAtTime(sinceMs, async ({ time, ...range }) => {
-    const { packed, next } = await pool.read(partition, ({ call }) =>
-      call.batches.scan.query({ partition, range, time, consistency: 'QUORUM' }),
-    );
-    return { frames: decodeItems(packed), next };
-  });
-}
-
-/** Creates a Tail on the client's connections. The pool must be ready. */
-export function openTail(
-  partition: string,
-  pool: NodePool,
-  {
-    from,
-    onGap,
-    gapRule = refuseGap,
-    onLost = refuseLoss,
-    windowBytes,
-    ...options
-  }: Omit<TailOptions, 'from'> &
-    TailStart &
-    Pick<
-      TailSettings,
-      'call' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onCompared' | 'onBlocked' | 'onOutage'
-    > & {
-      readonly windowBytes?: number;
-      /** Applies to gaps if there is no `onGap`. */
-      readonly gapRule?: TailSettings['onGap'];
+/** Applies the defaults. Throws BAD_REQUEST for an invalid start. */
+function settingsOf(
+  name: string,
+  { consistency }: TailParts,
+  { from = 'end', patienceMs, signal, onBegin, onTrimmed, onGap, onLost = refuseLoss }: TailOptions,
+  atCall: Pick<TailSettings, 'from' | 'isWanted'>,
+): TailSettings {
+  const settings = {
+    consistency,
+    patienceMs,
+    signal,
+    onBegin(beginning: TailBeginning) {
+      if (beginning.trimmedTo > 0) onTrimmed?.(beginning);
+      onBegin?.();
     },
-): Tail {
-  return new Tail(partition, tailNodesOf(pool, partition, windowBytes), {
-    ...options,
-    from,
-    onGap: onGap ? (gap) => onGap(gap) : gapRule,
+    onGap: onGap ? (gap: TailGap) => onGap(gap) : refuseGap,
     onLost,
-  });
+  };
+  if (from === 'end' || from === 'now') return { ...settings, ...atCall };
+  if (from === 'start') return { ...settings, from: AT_START };
+  if (!types.isDate(from)) return { ...settings, ...parseCursor(name, from) };
+  const sinceMs = timeOf('from', from);
+  return { ...settings, from: atTime(sinceMs), sinceMs };
 }

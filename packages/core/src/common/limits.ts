@@ -120,14 +120,10 @@ export const LIMITS = {
   tokenLookupsMax: 4096,
   /** Arrival listeners per store. Each is called on every commit. */
   arrivalListenersMax: 1024,
-  /** tRPC subscriptions that one process serves at once. */
-  jsonSubscriptionsMax: 512,
-  /** Tails that one process relays from other nodes at once. */
-  relayedTailsMax: 512,
-  /** Idle tails of one client that poll their replicas in each second. The others share one request. */
-  probedTailsMax: 4,
-  /** Ranges of already delivered versions that a tail's cursor remembers, to skip them when it resumes. */
-  deliveredRunsMax: 32,
+  /** Ranges of delivered versions that a running tail remembers, to skip them after a failover. */
+  deliveredRunsMax: 1024,
+  /** The processes that share one consumer of a pattern. */
+  patternWorkersMax: 1000,
   /** Trimmed append keys remembered per partition, to deduplicate retries. */
   trimmedAppendsMax: 65_536,
   /** Trimmed retries remembered per partition, so earlier attempts on a down replica stay superseded. */

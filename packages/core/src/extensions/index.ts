@@ -71,7 +71,7 @@ export {
   RECEIPT_PREFIX,
   RESTRICTION_PREFIX,
 } from './consumers/consumer-names.ts';
-export { type Handled, handledRecords } from './consumers/handled-records.ts';
+export { handledTo } from './consumers/handled-records.ts';
 export { type LeaseVote, type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.ts';
 export {
   BATCH_PREFIX,

@@ -11,7 +11,7 @@ export class ArrivalListeners {
   /** Returns a function that removes the listener. Throws OVERLOADED at the limit. */
   add(listener: (arrived: Arrived) => void): () => void {
     if (this.#listeners.size >= LIMITS.arrivalListenersMax)
-      throw new MendlogError('OVERLOADED', 'too many tails are open on this store; try another replica', {
+      throw new MendlogError('OVERLOADED', 'this store has too many listeners', {
         details: { max: LIMITS.arrivalListenersMax },
       });
     const entry = { listener };

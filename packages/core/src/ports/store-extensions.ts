@@ -75,11 +75,6 @@ export interface StoreIntegrity {
    * later check is clean.
    */
   isIndexCorrupt?(): boolean | undefined;
-  /**
-   * How often a record of the partition was stored again, as by a repair, since the store was opened. Required of
-   * engines that set `TailPage.unreadable`.
-   */
-  rewrites?(partition: string): number | undefined;
   /** Persists the corruption marks. */
   rememberDamaged(): Promise<void>;
   placeholders(partition: string, versions: readonly Version[]): Placeholder[];

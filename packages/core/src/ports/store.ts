@@ -186,8 +186,8 @@ export interface TailRange {
   readonly after?: ArrivalCursor;
   /** Restricts the result to these partitions. */
   readonly partitions?: ReadonlySet<string>;
-  /** Restricts the read to these arrival numbers, which ascend. Set only for engines that have `arrivalsOf`. */
-  readonly arrivals?: readonly number[];
+  /** If set, records with higher counters may be left out. */
+  readonly counterMax?: number;
   readonly recordsMax: number;
   /** The size limit of the page. It may be exceeded by one record. */
   readonly bytesMax: number;
@@ -199,11 +199,6 @@ export interface TailRecord {
   readonly frame: Uint8Array;
   readonly arrival: number;
   readonly ordinal: number;
-}
-
-export interface RecordArrivals {
-  readonly arrivals: readonly number[];
-  readonly next: Version | undefined;
 }
 
 /** Describes one commit. */
@@ -401,16 +396,6 @@ export interface EngineStore {
    * Throws BAD_REQUEST for another store's cursor.
    */
   tail(range: TailRange): TailPage;
-  /**
-   * The arrival numbers of the records in an ascending range, and where the rest of the range begins. Without
-   * this method, a tail reads past the records of all other partitions.
-   */
-  arrivalsOf?(partition: string, range: VersionRange): RecordArrivals;
-  /**
-   * The cursor just after a stored record. Without this method, a tail that fails over in a backlog of overwritten
-   * keys may repeat that backlog.
-   */
-  placeOf?(partition: string, version: Version): ArrivalCursor | undefined;
   /** A cursor after the last flushed record. */
   arrivalEnd(): ArrivalCursor;
   /**
@@ -468,7 +453,7 @@ export class WriteHooks {
  */
 export interface Store extends Required<EngineStore> {
   /** The features that the adapter cannot supply, and whether the engine has them. */
-  readonly supports: Readonly<Record<'arrivalsOf' | 'handover' | 'integrity' | 'listKeys', boolean>>;
+  readonly supports: Readonly<Record<'handover' | 'integrity' | 'listKeys', boolean>>;
   readonly hooks: WriteHooks;
   readonly integrity: Required<StoreIntegrity>;
 }

@@ -32,7 +32,6 @@ export function completeStore(store: EngineStore): Store {
       return store.shipping;
     },
     supports: {
-      arrivalsOf: store.arrivalsOf !== undefined,
       handover: store.handover !== undefined,
       integrity: store.integrity !== undefined,
       listKeys: store.listKeys !== undefined,
@@ -58,9 +57,7 @@ export function completeStore(store: EngineStore): Store {
       await reconcile(async () => {});
     },
     listKeys: (...args) => store.listKeys?.(...args) ?? refuse('cannot list keys: it lacks listKeys()'),
-    arrivalsOf: (...args) => store.arrivalsOf?.(...args) ?? refuse('lacks arrivalsOf()'),
     scanKeys: (...args) => store.scanKeys?.(...args),
-    placeOf: (...args) => store.placeOf?.(...args),
     scanRange: (...args) => store.scanRange?.(...args),
     compressedRanges: (...args) => store.compressedRanges?.(...args) ?? [],
     compressedWithin: (...args) => store.compressedWithin?.(...args) ?? [],

@@ -32,7 +32,6 @@ export function completeIntegrity(store: EngineStore): Store['integrity'] {
     suspectPartitions: () => integrity?.suspectPartitions?.() ?? [],
     checkSuspects: () => integrity?.checkSuspects?.() ?? [],
     isIndexCorrupt: () => integrity?.isIndexCorrupt?.(),
-    rewrites: (partition) => integrity?.rewrites?.(partition),
     rememberDamaged: async () => await integrity?.rememberDamaged(),
     placeholders: (...args) => integrity?.placeholders(...args) ?? [],
     applyPlaceholders: async (...args) => await integrity?.applyPlaceholders(...args),

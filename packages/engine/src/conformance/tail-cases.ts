@@ -33,23 +33,6 @@ export const TAIL_CASES: readonly StoreCase[] = [
     },
   ),
 
-  storeCase('tail: the place of a record is the one that a tail reports', async (opened) => {
-    await opened.apply('a', [frame(9)]);
-    await opened.apply('a', [frame(2)]);
-    await opened.inEachState(() => {
-      const { store } = opened;
-      // The method is optional.
-      if (store.placeOf === undefined) return;
-      for (const { frame, arrival, ordinal } of store.tail(WIDE).records)
-        expectEqual(
-          store.placeOf('a', frameVersion(frame)),
-          { storeId: store.storeId, arrival, ordinal },
-          'place',
-        );
-      expectEqual(store.placeOf('a', version(3)), undefined, 'place of a missing record');
-    });
-  }),
-
   storeCase('tail: an empty store is at its end, and its cursor sees later records', async (opened) => {
     const { records, cursor, atEnd } = opened.store.tail(WIDE);
     expectEqual({ records, atEnd }, { records: [], atEnd: true }, 'page of an empty store');

@@ -491,12 +491,6 @@ export class MemoryStore implements Store {
     return { records, cursor: { storeId, arrival, ordinal: 0 }, atEnd: true };
   }
 
-  placeOf(partition: string, version: Version): ArrivalCursor | undefined {
-    const stored = this.#disk.partitions.get(partition)?.records.get(formatVersion(version));
-    const arrival = this.#disk.arrivals.findLastIndex(({ record }) => record === stored) + 1;
-    return arrival === 0 ? undefined : { storeId: this.storeId, arrival, ordinal: 0 };
-  }
-
   arrivalEnd(): ArrivalCursor {
     return { storeId: this.storeId, arrival: this.#disk.arrivals.length, ordinal: 0 };
   }

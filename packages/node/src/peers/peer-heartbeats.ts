@@ -19,11 +19,12 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
 import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
+import type { Subscription } from '@mendlog/transport/calls';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { PEER_PROTOCOLS } from '@mendlog/transport/protocol';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import type { TailCalls } from '@mendlog/transport/tail';
+import type { ChangesPage, ChangesRequest, FollowPage, FollowRequest } from '@mendlog/transport/tail';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.ts';
 import { PEER_LANES } from '../protocol/call-routing.ts';
@@ -71,7 +72,12 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
 
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
-export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
+export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & {
+  readonly batches: {
+    readonly follow: Subscription<FollowRequest, FollowPage>;
+    readonly changes: Subscription<ChangesRequest, ChangesPage>;
+  };
+};
 export type PeerConnection<Calls extends PeerCalls = PeerCalls> = Pick<Connection<Calls>, 'call'>;
 
 /** How long the connection to a removed node stays open, so that the calls forwarded to it can finish. */

@@ -1,7 +1,7 @@
 /** Joins the handlers of the replica and of the extensions, for a node, a gateway and a token. */
 
 import { ALL_GRANTS } from '@mendlog/core/cluster';
-import { replicaForToken, withWatchedTail } from '../api/calls/authorization/authorized-handlers.ts';
+import { replicaForToken } from '../api/calls/authorization/authorized-handlers.ts';
 import { authorizedRecords, type RecordParts } from '../api/calls/authorization/authorized-records.ts';
 import { scopedHandler } from '../api/calls/authorization/scoped-handler.ts';
 import type { Nodes } from '../api/calls/cluster-nodes.ts';
@@ -55,14 +55,11 @@ export function authorizedHandlers(
   parts: RecordParts,
 ): GatewayHandlers {
   const { runtime } = parts;
-  if (identity.grants === ALL_GRANTS)
-    return identity.expectServed === undefined
-      ? handlers
-      : { ...handlers, records: withWatchedTail(identity, handlers.records, runtime) };
+  if (identity.grants === ALL_GRANTS) return handlers;
   const allowed = authorizedRecords(identity, parts);
   const records = extensions.recordsWithIngest(runtime, allowed);
   const custom = {
-    ...replicaForToken(identity, handlers, { runtime, allowed, records }),
+    ...replicaForToken(identity, handlers, { allowed, records }),
     ...extensions.forToken(identity, handlers),
   };
   return withDerivedHandlers(clientCalls, custom, (call) =>

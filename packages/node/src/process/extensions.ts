@@ -14,7 +14,7 @@ import { startConditions } from '../extensions/conditional-writes/start.ts';
 import { authorizedConsumers } from '../extensions/consumers/authorized-consumers.ts';
 import { authorizedLeases } from '../extensions/consumers/authorized-leases.ts';
 import { consumerCalls } from '../extensions/consumers/peer-calls.ts';
-import { consumers, leases } from '../extensions/consumers/procedures.ts';
+import { consumers, consuming } from '../extensions/consumers/procedures.ts';
 import type { Consumers } from '../extensions/consumers/start.ts';
 import { startConsumers } from '../extensions/consumers/start.ts';
 import { authorizedErasure, erasureOnGateway } from '../extensions/erasure/handlers.ts';
@@ -56,7 +56,7 @@ export type JsonCalls = {
 };
 
 export const binaryCalls: BinaryCalls = {
-  leases,
+  consuming,
   erasedFields,
   peer: {
     ...idempotencyCalls,
@@ -69,7 +69,7 @@ export const binaryCalls: BinaryCalls = {
 };
 
 export type BinaryCalls = {
-  readonly leases: typeof leases;
+  readonly consuming: typeof consuming;
   readonly erasedFields: typeof erasedFields;
   readonly peer: PeerCalls;
 };
@@ -109,7 +109,7 @@ interface ExtensionPorts extends SearchPorts {
 /** Starts the extensions of a node. They stop with its replica. */
 export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): RunningExtensions {
   const idempotency = startIdempotency(host);
-  const consumers = startConsumers(host);
+  const consumers = startConsumers(host, idempotency.drops);
   const conditions = startConditions(host, idempotency, consumers, ports.settings.retention);
   const retention = startRetention(host, ports.settings.retention, consumers.limit);
   const search = startSearch(host, ports);
@@ -157,7 +157,7 @@ export function forToken(
 ): SomeHandlers<ClientCalls, { scope: 'custom' }> {
   return {
     consumers: authorizedConsumers(identity, handlers.consumers),
-    leases: authorizedLeases(identity, handlers.leases),
+    consuming: authorizedLeases(identity, handlers.consuming),
     retention: authorizedRetention(identity, handlers.retention),
     search: authorizedSearch(identity, handlers.search),
     erasure: authorizedErasure(identity, handlers.erasure),

@@ -40,7 +40,7 @@ interface Page {
   readonly cursor?: string | undefined;
 }
 
-export interface Service extends RecordService {
+export interface Service extends Omit<RecordService, 'tails'> {
   layout(): Promise<Layout>;
   health(): Promise<Health>;
   summary(): Promise<Summary[]>;
@@ -94,8 +94,9 @@ export function serviceOf(
   { cluster, membership, partitions, merkle, proof, hints, antiEntropy, jobs }: NodeHandlers,
 ): Service {
   const caller = LOCAL_CALLER;
+  const { tails: _, ...calls } = records;
   return {
-    ...records,
+    ...calls,
     write: async (groups, options, writer) => records.write(groups.map(copyOf), { ...options }, writer),
     layout: async () => cluster.layout(undefined, caller),
     health: async () => cluster.health(undefined, caller),

@@ -91,24 +91,25 @@ export function isOfPartitions(needs: string): needs is PartitionOperation {
   return PARTITION_OPERATIONS.some((operation) => operation === needs);
 }
 
-/** Describes the original caller of a call on a partition, which a peer may have forwarded. */
+/** Describes the original caller of a call, which a peer may have forwarded. */
 export interface OriginalCaller {
   /** The ID of the caller's token, or null if it needs none. */
   readonly callerToken?: string | null | undefined;
   readonly callerPrincipal?: string | undefined;
-  /** Whether the caller may administer the partition. */
-  readonly callerAdministers?: boolean | undefined;
+  readonly callerGrants?: Grants | undefined;
+  readonly callerPrefix?: string | undefined;
 }
 
-/** Only a peer is believed about who the caller is. The input has the partition's full name. */
-export function originalCallerOf(
-  { isPeer, token, principal, grants, prefix }: Identity,
-  input: OriginalCaller & { readonly partitionId: string },
-): OriginalCaller {
-  if (isPeer) return input;
-  return {
-    callerToken: token?.id ?? null,
-    callerPrincipal: principal,
-    callerAdministers: allowsPartition(grants, 'administer', input.partitionId.slice(prefix.length)),
-  };
+/** Only a peer is believed about who the caller is. */
+export function originalCallerOf(identity: Identity, input: OriginalCaller): OriginalCaller {
+  const { isPeer, token, principal, grants, prefix } = identity;
+  if (!isPeer)
+    return {
+      callerToken: token?.id ?? null,
+      callerPrincipal: principal,
+      callerGrants: grants,
+      callerPrefix: prefix,
+    };
+  const { callerToken, callerPrincipal, callerGrants, callerPrefix } = input;
+  return { callerToken, callerPrincipal, callerGrants, callerPrefix };
 }

@@ -1,6 +1,6 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 
-import type { PackedGroup, RecordId, TailPage, VersionRange } from '@mendlog/core';
+import type { PackedGroup, RecordId, VersionRange } from '@mendlog/core';
 import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/extensions';
 import type {
   KeyOutcome,
@@ -12,7 +12,7 @@ import type {
   WriteOutcome,
 } from '@mendlog/core/quorum';
 import type { ReadingOptions } from '@mendlog/query';
-import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
+import type { TailSource } from '@mendlog/transport/tail';
 import type { z } from 'zod';
 import type { RequestCaller } from './request-caller.ts';
 import type { KeyedAppendInput } from './schemas.ts';
@@ -49,9 +49,13 @@ export interface EntriesPage {
 /** The consistency level of a read. Undefined stands for the partition's level, or else the coordinating node's. */
 export type RequestedLevel = Level | undefined;
 
-/** A page with the partition's watermarks at the time it was read. */
-export type TailedPage = Omit<TailPage, 'unreadable'> &
-  Pick<TailItem, 'trimmedTo' | 'purgedTo' | 'lost' | 'rewrites'>;
+/** The subscriptions of a node or gateway. */
+export interface Tails extends TailSource {
+  /** Counts a subscriber until the result is disposed of. Throws OVERLOADED at the limit. */
+  admit(): Disposable;
+  /** The time that this process would give a write now. */
+  nowMs(): number;
+}
 
 export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
 
@@ -126,15 +130,7 @@ export interface RecordService {
    */
   snapshotPage(request: SnapshotRequest, caller: RequestCaller): Promise<SnapshotPage | undefined>;
 
-  /**
-   * Yields pages of records in their order of arrival at this node, until the signal aborts. Throws
-   * NOT_REPLICA, OVERLOADED, or BAD_REQUEST for a cursor from another store.
-   */
-  tail(query: TailQuery, signal: AbortSignal | undefined): AsyncGenerator<TailedPage, void, undefined>;
-  /** Returns the position of the current end of a partition's tail on this node. Rejects with NOT_REPLICA. */
-  tailEnd(query: TailEndQuery): Promise<TailEnd>;
-  /** The nodes through which this process follows a partition for a subscriber. */
-  tailNodes(partition: string): TailNodes;
+  readonly tails: Tails;
   /** The settings by which a subscriber's filter reads the partition's lines. */
   readingOptions(partition: string): Promise<ReadingOptions>;
 }

@@ -3,7 +3,7 @@
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { Clock } from '@mendlog/transport/runtime';
-import type { TailItem, TailQuery } from '@mendlog/transport/tail';
+import type { FollowPage, FollowRequest } from '@mendlog/transport/tail';
 import { type Identity, OWNER } from './identity.ts';
 
 /** How a transport reports that the caller has stopped waiting. */
@@ -15,14 +15,14 @@ export interface CallerAbandonment {
   readonly cancellation?: Cancellation | undefined;
 }
 
-export type OpenPages = (query: TailQuery, signal: AbortSignal | undefined) => AsyncIterable<TailItem>;
+export type OpenPages = (query: FollowRequest, signal: AbortSignal | undefined) => AsyncIterable<FollowPage>;
 
 /** Reads a tail's pages as fast as the caller's connection takes them. It may open the tail repeatedly. */
 export type TailPacing = (
   open: OpenPages,
-  query: TailQuery,
+  query: FollowRequest,
   signal: AbortSignal | undefined,
-) => AsyncIterable<TailItem>;
+) => AsyncIterable<FollowPage>;
 
 const UNPACED: TailPacing = (open, query, signal) => open(query, signal);
 

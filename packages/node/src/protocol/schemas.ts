@@ -211,6 +211,19 @@ export const ArrivalShape = z.object({
   ordinal: z.int().min(0).max(0xffff),
 });
 
+/** The position of a reader. See `Cursor`. */
+export const CursorShape = z.object({
+  counter: Counter,
+  origin: VersionShape.shape.origin.optional(),
+  places: z
+    .array(z.object({ store: Counter, arrival: Counter, ordinal: Counter, isBehind: z.boolean().optional() }))
+    .max(1000)
+    .readonly(),
+  timeMs: Counter.optional(),
+  trimmedTo: Counter.optional(),
+  purgedTo: Counter.optional(),
+});
+
 export const RulePattern = z
   .string()
   .refine(isPartitionPattern, { error: 'expected a partition name, or a prefix followed by *, such as app*' })
@@ -224,3 +237,6 @@ export const RuleShape = z.strictObject({
   /** The limit on the compressed size of all the rule's partitions together, counting one replica of each. */
   maxTotalBytes: z.int().min(1).optional(),
 });
+
+/** Names of partitions and `prefix*` patterns. */
+export const PartitionPatterns = z.array(RulePattern).max(LIMITS.rangesMax).readonly();

@@ -19,6 +19,7 @@ import { type ExpirySources, expiryOf, holdsBallots } from '@mendlog/core/extens
 import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.ts';
 import type { FoundingZones } from '../cluster/moves/founding-zones.ts';
+import type { CommonParts } from '../peers/common-parts.ts';
 import { coordinatorOf } from '../peers/coordinator-of-partition.ts';
 import { KEYS_BYTES_MAX, packWrite, unpackOutcomes } from '../protocol/packed-writes.ts';
 import type { ReadOutcome, RecordService } from '../protocol/record-service.ts';
@@ -32,13 +33,14 @@ import { forwardedWrite, routeWrites, sharingCalls } from '../quorum/route-write
 import { scanTime } from '../quorum/scan-by-time.ts';
 import { scanVisible } from '../quorum/scan-visible.ts';
 import type { SerialPartitions } from './extension-host.ts';
-import { createTails, type Tails, type TailsOptions } from './tails/tails.ts';
 
-export interface NodeRecordsOptions extends TailsOptions {
-  readonly recovery: TailsOptions['recovery'] & { expectFounded(): void };
+export interface NodeRecordsOptions
+  extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'>,
+    Pick<RecordService, 'tails'> {
+  readonly recovery: { isInSyncHere(partition: string): boolean; expectFounded(): void };
   readonly foundingZones: Pick<FoundingZones, 'whenApplied'>;
   readonly catalog: Catalog;
-  readonly clocks: TailsOptions['clocks'] & ExpirySources['clocks'];
+  readonly clocks: ExpirySources['clocks'];
   readonly quorumWrites: QuorumWrites;
   readonly keyReads: KeyReads;
   readonly serial: () => SerialPartitions;
@@ -47,7 +49,7 @@ export interface NodeRecordsOptions extends TailsOptions {
   readonly appendOnce: RecordService['appendOnce'];
 }
 
-export interface NodeRecords extends RecordService, Tails {
+export interface NodeRecords extends RecordService {
   /** Coordinates a write on this node, which hands the groups of serial partitions to their owner. Never rejects. */
   coordinate(
     groups: readonly PackedGroup[],
@@ -140,7 +142,7 @@ export function nodeRecords(options: NodeRecordsOptions): NodeRecords {
       return range.since ? page : { ...page, frames: page.frames.filter((frame) => !isExpired(frame)) };
     },
 
-    ...createTails(options),
+    tails: options.tails,
   };
 }
 

@@ -54,6 +54,10 @@ export const SERVER_SETTINGS = {
     keyFile: text({ ...PEM_FILE, meaning: 'private key of the HTTPS certificate' }),
     clientCaFile: text({ ...PEM_FILE, meaning: 'require client certificates issued by these CAs' }),
   },
+  /** How many tails and running consumers this process serves at once, of all clients. Defaults to 20,000. */
+  tailsMax: integer([1, 1_000_000], 20_000, {
+    meaning: 'tails and running consumers that a process serves at once',
+  }),
   /** Rate and connection limits per token, or per IP address for anonymous requests. 0 means unlimited. */
   limits: {
     requestsPerSecond: integer([0, 1_000_000], 0, {

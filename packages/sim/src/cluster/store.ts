@@ -53,7 +53,6 @@ export class SimStore extends MemoryStore {
   readonly #changed: Set<string>;
   /** The corrupt records that a read or the scrub has found. */
   readonly #found = new Map<string, StoredRecord>();
-  readonly #rewrites = new Map<string, number>();
 
   constructor(disk: Disk, process: SimProcess, observer: StoreObserver) {
     super(disk.storeOptions, disk.contents);
@@ -92,7 +91,6 @@ export class SimStore extends MemoryStore {
         versions: found.filter((record) => record.partition === partition).map(({ version }) => version),
       }));
     },
-    rewrites: (partition) => this.#rewrites.get(partition) ?? 0,
     rememberDamaged: async () => {},
     // A placeholder stands in for a corrupt record. Here it is the record itself, marked as corrupt, which is equally
     // unreadable.
@@ -291,7 +289,6 @@ export class SimStore extends MemoryStore {
       const version = frameVersion(frame);
       const wasCorrupt = this.#disk.corrupt.delete(recordName({ partition, version }));
       if (!wasCorrupt || !known.records.delete(formatVersion(version))) continue;
-      this.#rewrites.set(partition, (this.#rewrites.get(partition) ?? 0) + 1);
       store.applyNow([packItems(partition, [frame])], [], { purgedTo: Number.POSITIVE_INFINITY });
     }
   }

@@ -1,5 +1,7 @@
 /** Scripts in which the replica that serves a tail fails it. */
+
 import { type TailCursor, textCodec } from '@mendlog/client';
+import { cursorFormatter, parseCursor, placeAt } from '@mendlog/transport/tail';
 import { Disk, recordName } from '../cluster/disk.ts';
 import { isolate } from '../faults/fault.ts';
 import type { Operation } from '../history/history-line.ts';
@@ -96,16 +98,18 @@ class Follower {
 
 /** Returns a tail that c serves, and that has delivered the latest record. Writes need no c, since a coordinates them. */
 async function tailAtC(s: ScriptedCluster): Promise<Follower> {
-  const end = s.machine('c').disk.flushed.arrivalEnd();
-  const tail = new Follower(s, 'consumer', {
-    ...end,
-    node: 'c',
-    partition: PARTITION,
-    lowWater: 0,
-    others: [],
-  });
+  const { flushed } = s.machine('c').disk;
+  const end = placeAt(flushed.arrivalEnd());
+  const tail = new Follower(
+    s,
+    'consumer',
+    cursorFormatter(PARTITION)({ counter: flushed.head(PARTITION), places: [end], timeMs: 0 }),
+  );
   const append = await s.client('a').append({ consistency: 'ALL' });
   await s.until('the tail has caught up', () => tail.has(append));
-  required(tail.cursor.node === 'c', `${tail.cursor.node} serves the tail`);
+  required(
+    parseCursor(PARTITION, tail.cursor).from.places[0]?.store === end.store,
+    'c does not serve the tail',
+  );
   return tail;
 }

@@ -165,7 +165,7 @@ export class GroupsWorkload implements Workload {
     const granted = await Promise.all(
       machines.map(({ id, node }) =>
         node?.extensions.consumers.registry.renew(
-          { partitionId: 'contested', name: 'deliver', owner: id },
+          { partitionId: 'contested', name: 'deliver', owner: id, from: 'start' },
           LOCAL_CALLER,
         ),
       ),
@@ -182,7 +182,7 @@ export class GroupsWorkload implements Workload {
       .filter(({ id }) => replicas.includes(id))
       .map(({ node }) => node?.extensions.consumers.registry);
     if (first === undefined || second === undefined) return;
-    const named = { partitionId: 'renewed', name: 'deliver' };
+    const named = { partitionId: 'renewed', name: 'deliver', from: 'start' } as const;
     for (let asks = 0; asks < 10; asks++) {
       await first.renew({ ...named, owner: 'owner' }, LOCAL_CALLER);
       if (await second.renew({ ...named, owner: 'rival' }, LOCAL_CALLER))

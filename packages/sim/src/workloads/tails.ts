@@ -96,7 +96,7 @@ export class TailWorkload implements Workload {
         if (value !== undefined) this.#delivered.add(value);
         this.#from = cursor;
         world.count('tailed');
-        world.trace.note('consumer', `gets ${this.#partition}/${version} ${value} from ${cursor.node}`);
+        world.trace.note('consumer', `gets ${this.#partition}/${version} ${value}`);
       }
     } catch (thrown) {
       if (signal.aborted) return;

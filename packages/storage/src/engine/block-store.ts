@@ -77,7 +77,7 @@ const RELOAD_MS = 5000;
 
 export class BlockStore extends StoreReads implements Store {
   readonly storesErasers = true;
-  readonly supports = { arrivalsOf: true, handover: true, integrity: true, listKeys: true };
+  readonly supports = { handover: true, integrity: true, listKeys: true };
   readonly hooks = new WriteHooks();
   readonly #options: BlockStoreOptions;
   readonly #listeners = new ArrivalListeners();
@@ -164,7 +164,6 @@ export class BlockStore extends StoreReads implements Store {
       Array.from(new Set(this.lastState.storage.suspects.values()), ({ row }) => row.name),
     checkSuspects: () => this.#whileUsable(suspectSteps(this.state)),
     isIndexCorrupt: () => this.isIndexCorrupt,
-    rewrites: (name) => this.lastState.partitions.get(name)?.rewrites ?? 0,
     rememberDamaged: () => this.putDocuments('corrupt', [['all', damageToRemember(this.lastState)]]),
     placeholders: (name, versions) => {
       const partition = this.state.partitions.get(name);

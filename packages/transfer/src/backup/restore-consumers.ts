@@ -1,8 +1,9 @@
 /** Restores the keys of the consumers' partition. See the nodes' consumer-store.ts for their layout. */
 
-import { type TailCursor, textCodec } from '@mendlog/client';
+import { textCodec } from '@mendlog/client';
 import { forEachConcurrently, readFrame } from '@mendlog/core';
 import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/extensions';
+import { type Cursor, storedCursor } from '@mendlog/transport/tail';
 import { PartitionSource } from '../cluster/partition-source.ts';
 import { readChunk } from './chunks.ts';
 import type { BackedUpPartition, Manifest } from './manifest.ts';
@@ -10,8 +11,9 @@ import type { RestoreParts } from './partition-loader.ts';
 
 interface Progress {
   readonly generation: string;
-  readonly cursor?: TailCursor | undefined;
+  readonly cursor?: Cursor | undefined;
   readonly position: number;
+  readonly state?: string | undefined;
   readonly startsAfter?: number | undefined;
   readonly sinceMs?: number | undefined;
   readonly principal?: string | undefined;
@@ -40,7 +42,10 @@ export async function restoreConsumers(
   await forEachConcurrently([...stored], PARALLEL_PUTS, async ([storedKey, value]) => {
     const path = storedKey.split('/');
     const [kind, source = '', name = ''] = path;
-    if (source === '' || (only !== undefined && source !== only.partition)) return;
+    // The workers of a consumer over patterns are not those of the restored cluster.
+    if (kind === 'pattern' && only === undefined)
+      await put(storedKey, JSON.stringify({ ...JSON.parse(value), workers: [] }));
+    if (kind === 'pattern' || source === '' || (only !== undefined && source !== only.partition)) return;
     const partition = only?.into ?? source;
     const key = path.with(1, partition).join('/');
     // A cluster in use keeps the consumers and restrictions that it has.
@@ -49,10 +54,12 @@ export async function restoreConsumers(
     if (kind === 'imported') await put(key, value);
     if (key.startsWith(RESTRICTION_PREFIX))
       await calls.retried(() => client.consumers.restrict(partition, name, { tokens: JSON.parse(value) }));
-    if (kind !== 'consumer') return;
+    // A consumer over patterns has only progress.
+    if (kind !== 'consumer' && (kind !== 'progress' || stored.has(`consumer/${source}/${name}`))) return;
     const start: Progress = JSON.parse(value);
     const committed: Progress = JSON.parse(stored.get(`progress/${source}/${name}`) ?? value);
-    const progress = committed.generation === start.generation ? committed : start;
+    const latest = committed.generation === start.generation ? committed : start;
+    const progress = { ...latest, cursor: storedCursor(latest.cursor) };
     if (mayMissDeletes(progress, partitions.get(source)))
       warnings.push(
         `the consumer ${name} of ${partition} may miss deletes that were purged before the backup`,
@@ -73,19 +80,19 @@ export async function restoreConsumers(
  */
 function progressUpTo(
   head: number,
-  { generation, cursor, position, startsAfter, sinceMs, principal }: Progress,
+  { generation, cursor, position, state, startsAfter, sinceMs, principal }: Progress,
 ): Progress {
   const capped = (counter = 0): number => Math.min(counter, head);
   return {
     generation,
     sinceMs,
     principal,
+    state,
     position: capped(position),
     startsAfter: startsAfter && capped(startsAfter),
     cursor: cursor && {
       ...cursor,
-      lowWater: capped(cursor.lowWater),
-      seenTo: capped(cursor.seenTo),
+      counter: capped(cursor.counter),
       trimmedTo: capped(cursor.trimmedTo),
       purgedTo: capped(cursor.purgedTo),
     },
@@ -97,11 +104,12 @@ function progressUpTo(
  * the original partition, not in the restored one.
  */
 function withoutPlaces({ cursor, ...progress }: Progress): Progress {
-  return { ...progress, cursor: cursor && { ...cursor, storeId: 'restored', others: [] } };
+  const places = cursor?.places.slice(0, 1).map((place) => ({ ...place, store: 0 })) ?? [];
+  return { ...progress, state: undefined, cursor: cursor && { ...cursor, places } };
 }
 
 /** Whether a purge had overtaken the consumer. The restored cluster does not know of that purge, so it reports no gap. */
 function mayMissDeletes({ cursor }: Progress, partition: BackedUpPartition | undefined): boolean {
   const { trimmedTo = 0, purgedTo = 0 } = partition ?? {};
-  return cursor !== undefined && purgedTo > Math.max(trimmedTo, cursor.seenTo ?? 0, cursor.purgedTo ?? 0);
+  return cursor !== undefined && purgedTo > Math.max(trimmedTo, cursor.counter, cursor.purgedTo ?? 0);
 }

@@ -1,19 +1,38 @@
-/** Follows a partition across its replicas. The client and the tRPC subscription share it. */
+/** The reader's side of tails and consumers. Clients use it, and so do nodes and gateways for their JSON subscribers. */
 
 export type { LostRecord, TailGap } from '@mendlog/core';
-export { hasVersion, type VersionRun, withVersion } from './delivered-runs.ts';
-export { endCursor } from './end-cursor.ts';
-export { hasReached } from './replica-comparison.ts';
-export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.ts';
-export { Tail, type TailedFrame, type TailSettings } from './tail-failover.ts';
-export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.ts';
 export {
-  type TailCalls,
-  type TailNode,
-  type TailNodes,
-  type TailWatch,
-  tailCallsOf,
-  type WatchedTail,
-} from './tail-nodes.ts';
-export { isTransient } from './tail-replicas.ts';
-export { counterBefore, type Scan, startAtTime, type TailStart } from './time-start.ts';
+  AT_END,
+  AT_START,
+  atTime,
+  type Cursor,
+  comparePlaces,
+  outlineOf,
+  type Place,
+  passedTo,
+  placeAt,
+  storeTag,
+} from './cursor.ts';
+export { cursorFormatter, parseCursor, type TailCursor, type TailStart } from './cursor-text.ts';
+export { Funnel } from './funnel.ts';
+export { storedCursor } from './object-cursor.ts';
+export { isTransient } from './outage.ts';
+export { nameOfPatterns, type PatternPage, patternPages } from './pattern-tail.ts';
+export {
+  cursorAt,
+  isSameUnit,
+  type TailBeginning,
+  type TailedFrame,
+  type TailedPage,
+  type TailSettings,
+  tailPages,
+} from './tail.ts';
+export type {
+  Change,
+  ChangesPage,
+  ChangesRequest,
+  FollowPage,
+  FollowRequest,
+  TailSource,
+} from './tail-messages.ts';
+export { mergeChanges } from './tail-messages.ts';

@@ -1,86 +1,84 @@
-/**
- * The messages between a tail and a replica. A replica's "arrivals" are its records in the order in which it stored
- * them.
- */
-import type { ArrivalCursor, Version } from '@mendlog/core';
+/** The messages between a reader and the nodes. */
+import type { TailGap } from '@mendlog/core';
+import type { Level } from '@mendlog/core/quorum';
+import type { Runtime } from '../runtime.ts';
+import type { Cursor } from './cursor.ts';
 
-export interface TailQuery {
+export interface FollowRequest {
   readonly partition: string;
-  /** The position after which to start. Defaults to the start of the replica's arrival order. */
-  readonly after?: ArrivalCursor | undefined;
-  /** Skips stored records with lower versions, unless they were written after `fromTimeMs`. */
-  readonly fromVersion?: Version | undefined;
-  readonly fromTimeMs?: number | undefined;
-  /** Also asks for empty pages, when the watermarks or the cursor have moved. */
-  readonly withProgress?: boolean | undefined;
+  readonly cursor: Cursor;
+  /** At a level that one replica satisfies, the reader needs no majority, and may deliver out of order. */
+  readonly consistency?: Level | undefined;
+  /**
+   * Asks this replica to serve the reader instead of choosing one. With `unless behind`, another can take the reader
+   * without repeats, so this one refuses if it has much to catch up.
+   */
+  readonly here?: 'unless behind' | 'even if behind' | undefined;
 }
 
-/** One page of a replica's records in arrival order. The position of frame i is `arrivals[i]`, `ordinals[i]`. */
-export interface TailItem {
+/** The next records of a reader: by version, or else those that have arrived below its cursor. */
+export interface FollowPage {
   readonly packed: Uint8Array;
-  readonly arrivals: number[];
-  readonly ordinals: number[];
-  readonly cursor: ArrivalCursor;
-  /** The partition's trim and purge watermarks when the page was read. */
-  readonly trimmedTo: number;
-  readonly purgedTo: number;
-  /** The versions of records after the cursor of which no replica has an intact copy. */
-  readonly lost?: readonly string[];
-  /** Changes whenever a repair moves a record to the end of the arrival order, as in ReplicaStatus. Missing while 0. */
-  readonly rewrites?: number;
-  /** Whether the replica had no later record. */
-  readonly atEnd: boolean;
-}
-
-export interface TailEndQuery {
-  readonly partition: string;
-  /** A position in this replica. The response's `isAllSeen` says whether any record has arrived after it. */
-  readonly after?: ArrivalCursor | undefined;
-  /** The other replicas' fingerprints. `status.passed` lists those that this replica has had. */
-  readonly fingerprints?: number[] | undefined;
-  /** Whether the response should include `next`, the first records after the position `after`. */
-  readonly withNext?: boolean | undefined;
-  /** Concatenated record versions. The response's `arrivedBefore` counts those that arrived up to `after`. */
-  readonly versions?: Uint8Array | undefined;
-}
-
-/** A replica's contents and the end of its arrivals at one moment. */
-export interface TailEnd {
-  readonly primaries: readonly string[];
-  readonly end: ArrivalCursor;
-  /** The highest counter that the replica knows; 0 before the first record. */
+  readonly records: number;
+  /** The cursor after this page. */
+  readonly cursor: Cursor;
+  /** For late records, the arrival and ordinal of the cursor's first place after each. */
+  readonly late?: readonly (readonly [arrival: number, ordinal: number])[] | undefined;
+  readonly gaps?: readonly Omit<TailGap, 'partition'>[] | undefined;
+  /** The versions of records of which no replica has an intact copy. */
+  readonly lost?: readonly string[] | undefined;
+  /** The partition's highest counter on the serving replica. */
   readonly head: number;
-  /** The Merkle root of the partition. Replicas with equal roots hold the same records. */
-  readonly root: Uint8Array;
-  /** Whether no record of the partition has arrived after the cursor in the request. */
-  readonly isAllSeen: boolean;
-  /** The replica's health and sync state. */
-  readonly status: ReplicaStatus;
-  /** The first records after the cursor in the request: their concatenated versions and their positions. */
-  readonly next?: (Pick<TailItem, 'arrivals' | 'ordinals'> & { readonly versions: Uint8Array }) | undefined;
-  /** How many of the requested versions, counted from the first, arrived up to the cursor in the request. */
-  readonly arrivedBefore?: number | undefined;
+  /** Set on the page that completes what a majority held when the request began. */
+  readonly isCaughtUp?: boolean | undefined;
+  /** Set with `isCaughtUp` if the replica holds nothing further: the state that is now delivered, as in Change. */
+  readonly state?: string | undefined;
+  /** Set if the reader had no place in the store, and has skipped records by their time. */
+  readonly hasUsedTime?: boolean | undefined;
 }
 
-interface ReplicaStatus {
-  /**
-   * A hash of the replica's records, for quick comparisons. Missing during a purge, and on engines without
-   * fingerprints.
-   */
-  readonly fingerprint?: number | undefined;
-  /** The requested fingerprints that this replica has, or recently had. */
-  readonly passed: readonly number[];
-  /** Whether the replica is in sync on the partition, and in contact with a majority of its replicas. */
-  readonly isCurrent: boolean;
-  /** Whether the replica has found no corrupt record in the partition that awaits repair. */
-  readonly isIntact: boolean;
-  /**
-   * A count that changes whenever a repair moves a record to the end of the arrival order. Missing from engines
-   * whose tails skip corrupt records instead of waiting for their repair.
-   */
-  readonly rewrites?: number | undefined;
-  /** The timestamp that the replica would give a write now. */
-  readonly timeMs: number;
-  /** A time before which every write has either reached a replica or timed out. Missing if no such time is known. */
-  readonly settledMs?: number | undefined;
+export interface ChangesRequest {
+  /** Names and `prefix*` patterns. */
+  readonly patterns: readonly string[];
+  /** Begins with the partitions that have records of this time or later. With 0, those include the emptied ones. */
+  readonly sinceMs?: number | undefined;
+  /** The shortest time between two reports of a node. */
+  readonly everyMs?: number | undefined;
+  /** Asks for the changes of this node only. */
+  readonly here?: boolean | undefined;
+}
+
+/** A partition as one replica held it after a change. */
+export interface Change {
+  readonly partition: string;
+  readonly head: number;
+  readonly trimmedTo: number;
+  /** Equal on replicas with the same head and records. */
+  readonly state: string;
+}
+
+/**
+ * Merges two reports of a partition. A majority has the higher head, so it also reports any record that only the other
+ * replica had. Different states with one head give a state that no replica has.
+ */
+export function mergeChanges(before: Change | undefined, change: Change): Change {
+  if (before === undefined) return change;
+  const { partition, head, state } = change.head > before.head ? change : before;
+  const isAmbiguous = change.head === before.head && change.state !== before.state;
+  return { partition, head, trimmedTo: before.trimmedTo, state: isAmbiguous ? '' : state };
+}
+
+export interface ChangesPage {
+  readonly changes: readonly Change[];
+  /** Set if the partitions that `sinceMs` asks for are all reported, and no change can be missed: the node's time. */
+  readonly completeMs?: number | undefined;
+}
+
+/** The subscriptions through which a client, node or gateway reads. Each ends only by throwing, or when its signal aborts. */
+export interface TailSource {
+  readonly runtime: Runtime;
+  /** Throws if no node will ever serve a tail: the client is closed, or its token is refused. */
+  expectAccess?(): void;
+  follow(request: FollowRequest, signal: AbortSignal | undefined): AsyncIterable<FollowPage>;
+  changes(request: ChangesRequest, signal: AbortSignal | undefined): AsyncIterable<ChangesPage>;
 }

@@ -6,7 +6,7 @@ const KINDS = {
     code: 'TOO_LARGE',
     unit: 'consumers',
     advice:
-      'remove unused consumers with `mendlog consumers remove`, or use fewer partitions: a pattern takes one consumer for each',
+      'remove unused consumers with `mendlog consumers remove`, or consume a pattern, which counts once',
   },
   partitionConsumers: {
     code: 'TOO_LARGE',
@@ -16,13 +16,7 @@ const KINDS = {
   tails: {
     code: 'OVERLOADED',
     unit: 'tails and running consumers',
-    advice:
-      'run fewer at once, as `client.consume()` does with a pattern and its `concurrency`, or add nodes',
-  },
-  relayedTails: {
-    code: 'OVERLOADED',
-    unit: 'relayed tails and consumers',
-    advice: 'run fewer at once, let clients reach the nodes directly, or add gateways',
+    advice: 'raise the setting tailsMax, or add nodes or gateways',
   },
 } as const;
 

@@ -119,6 +119,11 @@ export interface SessionOutcome {
 export interface SessionOptions {
   /** Stop after the first complete round. In a busy partition, more rounds only chase writes in flight. */
   readonly isBrief?: boolean;
+  /**
+   * Sends the peer nothing. The caller may then leave out the local rows that the peer lacks altogether, so a round that
+   * finds no difference has caught up too.
+   */
+  readonly onlyPulls?: boolean;
   /** Returns a limit, in bytes, on the listings that one step requests. It can only lower the default. */
   readonly listingBytesMax?: (() => number) | undefined;
 }
@@ -126,6 +131,7 @@ export interface SessionOptions {
 export class AntiEntropySession {
   readonly #kernel: DigestKernel;
   readonly #isBrief: boolean;
+  readonly #onlyPulls: boolean;
   readonly #listingBytesMax: SessionOptions['listingBytesMax'];
   #level = DIGEST_LAYOUT.levels - 1;
   /** The rows last requested. Responses must stay within them. */
@@ -148,6 +154,7 @@ export class AntiEntropySession {
 
   constructor(kernel: DigestKernel, options: SessionOptions = {}) {
     this.#isBrief = options.isBrief ?? false;
+    this.#onlyPulls = options.onlyPulls ?? false;
     this.#kernel = kernel;
     this.#listingBytesMax = options.listingBytesMax;
   }
@@ -259,7 +266,7 @@ export class AntiEntropySession {
         this.#found += pull.length + push.length;
         this.#recordsCompared += step.recordsCompared;
         if (pull.length + push.length === 0) return this.#followRound(this.#round.next());
-        return { need: 'transfer', pull, push, purgedTo: this.#purgedTo };
+        return { need: 'transfer', pull, push: this.#onlyPulls ? [] : push, purgedTo: this.#purgedTo };
       }
       case 'end':
         if (!step.isFullyCompared) this.#isRoundComplete = false;
@@ -282,7 +289,7 @@ export class AntiEntropySession {
   }
 
   #nextRound(): SessionStep {
-    this.#isCaughtUp = this.#isRoundComplete && this.#found > 0;
+    this.#isCaughtUp = this.#isRoundComplete && (this.#found > 0 || this.#onlyPulls);
     return this.#isBrief && this.#isRoundComplete ? this.#end(false) : { need: 'roots' };
   }
 

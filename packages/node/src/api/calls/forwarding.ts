@@ -3,7 +3,7 @@
 import type { Mutation, Query } from '@mendlog/transport/calls';
 import { coordinatorOf } from '../../peers/coordinator-of-partition.ts';
 import { type NamesPartition, partitionIn, type Route } from '../../protocol/call-policy.ts';
-import { originalCallerOf } from '../../protocol/identity.ts';
+import { type OriginalCaller, originalCallerOf } from '../../protocol/identity.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import { rerouted } from '../../quorum/reroute-when-draining.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
@@ -64,7 +64,7 @@ function senderOf(
   caller: RequestCaller,
 ): (calls: ReplicaCalls) => Promise<unknown> {
   const { type, isCancellable, forwardsCaller } = call.declared;
-  const fields = given as { readonly partitionId: string };
+  const fields = given as OriginalCaller;
   const input = forwardsCaller ? { ...fields, ...originalCallerOf(caller.identity, fields) } : given;
   return (calls) => {
     const remote = entryOf<Query<unknown, unknown> & Mutation<unknown, unknown>>(calls, call);

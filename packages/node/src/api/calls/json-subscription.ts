@@ -1,6 +1,6 @@
 /** Declares a tRPC subscription, served over WebSockets and as server-sent events. It has no REST route. */
 
-import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
 import { type DeclaredPolicy, policyOf } from '../../protocol/call-policy.ts';
@@ -21,8 +21,6 @@ interface Subscriber<Data> {
 
 const RATE_LIMITED_MS = 250;
 const LARGE_EVENT_BYTES = 64 * 1024;
-
-let open = 0;
 
 /**
  * Declares a subscription, called as `subscription<Data>(take)(declaration)`. `take` must move the contents of an event
@@ -60,8 +58,6 @@ export async function* paced<Data>(
   { ctx, signal, take }: Subscriber<Data>,
 ): Tracked<Data> {
   try {
-    if (++open > LIMITS.jsonSubscriptionsMax)
-      throw new MendlogError('OVERLOADED', `too many subscriptions (limit ${LIMITS.jsonSubscriptionsMax})`);
     for await (const { id, data } of events) {
       const bytes = jsonBytesOf(data);
       ctx.responses?.charge(bytes);
@@ -71,8 +67,6 @@ export async function* paced<Data>(
     }
   } catch (thrown) {
     if (!signal.aborted) throw trpcErrorOf(thrown);
-  } finally {
-    open--;
   }
 }
 

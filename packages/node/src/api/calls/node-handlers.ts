@@ -3,7 +3,6 @@
 import { partitionUpdates } from '../../replica/partition-updates.ts';
 import type { NodeReports } from '../../replica/peer-handlers/status-handlers.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
-import { currentHead } from '../../replica/tails/tails.ts';
 import type { ClusterAccess } from '../access/open-or-token-access.ts';
 import { batchHandlers } from './batches/handlers.ts';
 import { type ClusterSources, clusterOnNode } from './cluster/handlers.ts';
@@ -17,14 +16,12 @@ import { merkleOnNode } from './merkle/handlers.ts';
 import { partitionsOnNode } from './partitions/handlers.ts';
 import { processHandlers } from './processes/handlers.ts';
 import { relayHandlers } from './relay/handlers.ts';
-import type { RelayedTails } from './relay/relayed-tails.ts';
 import type { ReplicaCalls } from './replica-calls.ts';
 import { tokenHandlers } from './tokens/handlers.ts';
 import { transferOnNode } from './transfer/handlers.ts';
 import { verificationOnNode } from './verification/handlers.ts';
 
 export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' | 'partitionSizes'> {
-  readonly relayedTails: RelayedTails;
   readonly hasSecret: boolean;
   readonly access: ClusterAccess;
 }
@@ -32,16 +29,13 @@ export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' |
 /** Returns all handlers but those of `records`, to which an extension adds. */
 export function replicaOnNode(
   replica: Replica<ReplicaCalls>,
-  { metrics, totals, activity, hasSecret, access, partitionSizes, relayedTails }: NodeState,
+  { metrics, totals, activity, hasSecret, access, partitionSizes }: NodeState,
 ): Omit<ReplicaHandlers, 'records'> {
   const { runtime, kernel, secret, store, peers, placement, clocks, records, membershipAdmin } = replica;
   const addressed = { batches: batchHandlers(records), partitions: partitionsOnNode(replica) };
   return {
     ...addressed,
-    relay: relayHandlers(peers, relayedTails, {
-      ...addressed,
-      headOf: (partition) => currentHead(replica, partition),
-    }),
+    relay: relayHandlers(peers, addressed.partitions),
     cluster: clusterOnNode({
       runtime,
       store,

@@ -1,6 +1,7 @@
 /** Dispatches calls on binary connections according to their declarations. */
 
 import { MendlogError } from '@mendlog/core';
+import { refusalOfCall } from '@mendlog/transport/previous-release';
 import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
 import type { CallType } from '../../protocol/call-policy.ts';
 import type { TailPacing } from '../../protocol/request-caller.ts';
@@ -47,7 +48,8 @@ export async function dispatchCall(
 ): Promise<unknown> {
   const { type, path } = call;
   const declared = declarations.get(path);
-  if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `unknown ${type} ${path}`);
+  if (declared?.type !== type)
+    throw refusalOfCall(path) ?? new MendlogError('NOT_FOUND', `unknown ${type} ${path}`);
   if (declared.scope === 'peers' && !ctx.identity.isPeer)
     throw new MendlogError('UNAUTHORIZED', 'peer procedures require the cluster secret');
   admit(ctx, path, declared);

@@ -9,8 +9,9 @@
 import { LIMITS } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { TailItem, TailQuery } from '@mendlog/transport/tail';
+import type { FollowPage, FollowRequest } from '@mendlog/transport/tail';
 import type { OpenPages, TailPacing } from '../../protocol/request-caller.ts';
+import { FORWARDED_BYTES } from '../../replica/tails/tail-service.ts';
 import type { ResponseAccount, ResponseSink } from './response-budget.ts';
 import { SendQueue } from './send-queue.ts';
 
@@ -39,10 +40,10 @@ const NO_BYTES = new Uint8Array(0);
 /** An open stream of pages. Closing it drops every reference to them. */
 class Source implements Disposable {
   readonly #abort: LinkedAbort;
-  #pages: AsyncIterator<TailItem> | undefined;
-  #page: TailItem | undefined;
+  #pages: AsyncIterator<FollowPage> | undefined;
+  #page: FollowPage | undefined;
 
-  constructor(open: (signal: AbortSignal) => AsyncIterable<TailItem>, signal: AbortSignal | undefined) {
+  constructor(open: (signal: AbortSignal) => AsyncIterable<FollowPage>, signal: AbortSignal | undefined) {
     this.#abort = new LinkedAbort(signal);
     this.#pages = open(this.#abort.signal)[Symbol.asyncIterator]();
   }
@@ -57,7 +58,7 @@ class Source implements Disposable {
       const next = await this.#pages?.next();
       if (!this.isOpen || next === undefined || next.done === true) return undefined;
       this.#page = next.value;
-      return next.value.arrivals.length === 0 ? 0 : next.value.packed.length;
+      return next.value.records === 0 ? 0 : next.value.packed.length;
     } catch (thrown) {
       if (this.isOpen) throw thrown;
       return undefined;
@@ -65,7 +66,7 @@ class Source implements Disposable {
   }
 
   /** Returns a copy of the page that was read, unless the source was closed meanwhile. */
-  take(): { -readonly [Key in keyof TailItem]: TailItem[Key] } | undefined {
+  take(): { -readonly [Key in keyof FollowPage]: FollowPage[Key] } | undefined {
     const page = this.#page;
     this.#page = undefined;
     return page && { ...page };
@@ -108,12 +109,10 @@ export class TailPacer {
 
   async *#pages(
     { account, sink, format }: Subscriber,
-    tail: { open: OpenPages; query: TailQuery; signal: AbortSignal | undefined },
-  ): AsyncGenerator<TailItem, void, undefined> {
+    tail: { open: OpenPages; query: FollowRequest; signal: AbortSignal | undefined },
+  ): AsyncGenerator<FollowPage, void, undefined> {
     const { open, signal } = tail;
     let { query } = tail;
-    // A JSON tail may follow another node, which sends a window of pages ahead.
-    const aheadBytes = format === 'json' ? LIMITS.subscriptionBytesMax : 0;
     using turn = this.#queue.turnOf(account, signal);
     while (signal?.aborted !== true) {
       while (this.#countOpen() > OPENS_PER_ITERATION) await this.#runtime.nextIteration();
@@ -124,7 +123,8 @@ export class TailPacer {
           if (bytes === undefined && source.isOpen) return;
           if (bytes === undefined) break;
           if (bytes > 0 && !turn.tryTake(bytes)) {
-            this.#hold(source, COPIES * bytes + aheadBytes);
+            // The tail may follow another node, which sends a window of pages ahead.
+            this.#hold(source, COPIES * bytes + FORWARDED_BYTES);
             await turn.take(bytes);
             if (!turn.isTaken) return;
           }
@@ -133,7 +133,7 @@ export class TailPacer {
             turn.expireIn(TURN_MS);
             break;
           }
-          query = { partition: query.partition, withProgress: query.withProgress, after: page.cursor };
+          query = { ...query, cursor: page.cursor };
           // The source keeps its last page until it has read another.
           this.#hold(source, bytes > SMALL_BYTES ? COPIES * bytes : 0);
           if (bytes > 0) {

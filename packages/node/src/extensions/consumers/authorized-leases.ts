@@ -3,7 +3,7 @@ import { allowsPartition } from '@mendlog/core/cluster';
 import { fullName } from '../../api/calls/authorization/tenant-names.ts';
 import type { TokenHandlers } from '../../protocol/handler-types.ts';
 import { expectPartition, type Identity } from '../../protocol/identity.ts';
-import type { leases as declared } from './procedures.ts';
+import type { consuming as declared } from './procedures.ts';
 
 type LeaseHandlers = TokenHandlers<typeof declared>;
 
@@ -17,8 +17,8 @@ export function authorizedLeases(identity: Identity, handlers: LeaseHandlers): L
       );
     },
     /**
-     * Reports which leases are free. The lease of a partition that the token cannot read is reported as free and
-     * unused, so that only the attempt to acquire that lease fails, not this whole call.
+     * Reports which leases are free. The lease of a partition that the token cannot read is reported as free,
+     * so that only the attempt to acquire that lease fails, not this whole call.
      */
     async watch({ leases }, caller) {
       const allowed = leases.filter(([partition]) => allowsPartition(identity.grants, 'read', partition));
@@ -27,7 +27,7 @@ export function authorizedLeases(identity: Identity, handlers: LeaseHandlers): L
         caller,
       );
       const found = new Map(allowed.map((lease, i) => [lease, states[i]]));
-      return leases.map((lease) => found.get(lease) ?? [true, 0]);
+      return leases.map((lease) => found.get(lease) ?? true);
     },
   };
 }

@@ -33,6 +33,7 @@ export class ConsumerCensus {
   #latest: readonly LimitUsage[] = [];
   #notBeforeMs = 0;
   #countedRecords = 0;
+  #countedHead = -1;
   #scraping: Promise<readonly LimitUsage[]> | undefined;
 
   constructor(parts: CensusParts) {
@@ -77,8 +78,10 @@ export class ConsumerCensus {
 
   #tick(): Promise<void> | undefined {
     const hasGrown = this.#records() - this.#countedRecords >= GROWTH_SHARE * LIMITS.consumersMax;
+    const isUnchanged = this.#parts.store.head(CONSUMERS_PARTITION) === this.#countedHead;
     if (!this.#mayBeNear()) this.#latest = [];
-    else if (hasGrown || this.#parts.runtime.now() >= this.#notBeforeMs) return this.#update();
+    else if (hasGrown || this.#parts.runtime.now() >= this.#notBeforeMs + (isUnchanged ? REST_MS_MAX : 0))
+      return this.#update();
     return undefined;
   }
 
@@ -87,7 +90,9 @@ export class ConsumerCensus {
     const beganMs = runtime.now();
     this.#countedRecords = this.#records();
     try {
+      const head = this.#parts.store.head(CONSUMERS_PARTITION);
       this.#latest = await this.#count();
+      this.#countedHead = head;
       this.#notBeforeMs = runtime.now() + Math.min(REST_FACTOR * (runtime.now() - beganMs), REST_MS_MAX);
     } catch (thrown) {
       this.#latest = [];
@@ -100,7 +105,7 @@ export class ConsumerCensus {
     const { registry } = this.#parts;
     const { consumersMax, partitionConsumersMax } = LIMITS;
     const ids = await registry.stored.allIds(caller);
-    let used = ids.length;
+    let used = ids.length + (await registry.stored.patternKeys('', caller)).length;
     // Consumers of dropped partitions are removed when their place is needed, so they must not cause a warning.
     if (used >= LIMIT_WARNING_SHARE * consumersMax)
       for (let at = 0; at < ids.length && !this.#task.isClosed; at += RECLAIMED_MAX)

@@ -3,17 +3,22 @@
  *
  *   consumer/PARTITION/NAME   where it starts, and a random generation; written at creation and by a reset
  *   progress/PARTITION/NAME   its principal, owner and cursor; written by commits
- *   tokens/PARTITION/NAME     the tokens that may run it; independent of the two above
+ *   pattern/NAME/PRINCIPAL    a consumer over patterns: its dispatcher, workers and first runs
+ *   tokens/PARTITION/NAME     the tokens that may run it; independent of the above
  *   imported/PARTITION        until when an import may have added old records; written by imports
  *
- * Progress counts only under its own generation, so a commit that races with a reset cannot undo it.
+ * Progress counts only under its own generation, so a commit that races with a reset cannot undo it. A consumer over
+ * patterns stores only progress, under PATTERN_GENERATION, so its positions do not count as consumers.
  */
 
+import { hash } from 'node:crypto';
 import {
+  chunksOf,
   cursorPages,
   encodeDraft,
   formatVersion,
   frameIsTombstone,
+  frameVersion,
   LIMITS,
   MendlogError,
   packItems,
@@ -22,15 +27,17 @@ import {
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, importedUntilKey, RESTRICTION_PREFIX } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import type { TailCursor } from '@mendlog/transport/tail';
+import { type Cursor, storedCursor } from '@mendlog/transport/tail';
 import type { RecordService } from '../../protocol/record-service.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 
 export interface Progress {
   readonly generation: string;
   /** Where the consumer resumes reading. Absent at the start of the partition. */
-  readonly cursor?: TailCursor | undefined;
+  readonly cursor?: Cursor | undefined;
   readonly position: number;
+  /** The state of the partition that is handled entirely, as its changes report it. Set only by patterns. */
+  readonly state?: string | undefined;
   /** The consumer skips the records that were written before this time. */
   readonly sinceMs?: number | undefined;
   /** The counter up to which records were trimmed, or older than `sinceMs`, when the consumer was created or reset. */
@@ -46,6 +53,29 @@ export interface Progress {
 export interface StoredConsumer extends Progress {
   /** The version of the stored record, which changes with each write. */
   readonly version: string;
+}
+
+/** The names and patterns that a worker consumes, and those that it leaves out. */
+export interface Selection {
+  readonly patterns: readonly string[];
+  readonly except: readonly string[];
+}
+
+export interface StoredPattern {
+  /** A random ID of the dispatcher. */
+  readonly dispatcher: string;
+  /** The workers, some of which may have died, with the duration of their leases. */
+  readonly workers: readonly (readonly [owner: string, leaseMs: number])[];
+  /** The selections whose first run has stored its starts. */
+  readonly started: readonly Selection[];
+}
+
+export const PATTERN_GENERATION = 'pattern';
+const PATTERN_PREFIX = 'pattern/';
+
+/** Returns the key of a consumer over patterns. The principal is hashed, since it may be long. */
+export function patternKey(name: string, principal: string | undefined): string {
+  return `${name}/${principal === undefined ? '' : hash('sha256', principal, 'base64url')}`;
 }
 
 const KINDS = ['consumer', 'progress'] as const;
@@ -77,7 +107,7 @@ export class ConsumerStore {
     const stored = (await this.#frames(keys, caller)).map(parsed);
     return ids.map((_, i) => {
       const [start, progress] = [stored[2 * i], stored[2 * i + 1]];
-      return start !== undefined && progress?.generation === start.generation ? progress : start;
+      return progress?.generation === (start?.generation ?? PATTERN_GENERATION) ? progress : start;
     });
   }
 
@@ -86,17 +116,12 @@ export class ConsumerStore {
    * like a key read.
    */
   async restrictions(ids: readonly string[], caller?: RequestCaller): Promise<(string[] | undefined)[]> {
-    const frames =
-      ids.length === 0
-        ? []
-        : await this.#frames(
-            ids.map((id) => RESTRICTION_PREFIX + id),
-            caller,
-          );
+    const frames = await this.#frames(
+      ids.map((id) => RESTRICTION_PREFIX + id),
+      caller,
+    );
     return frames.map((frame) =>
-      frame === undefined || frameIsTombstone(frame)
-        ? undefined
-        : JSON.parse(asBuffer(readFrame(frame).value).toString()),
+      frame === undefined || frameIsTombstone(frame) ? undefined : JSON.parse(textOf(frame)),
     );
   }
 
@@ -105,35 +130,43 @@ export class ConsumerStore {
     return this.firstIds({ prefix, limit }, caller, RESTRICTION_PREFIX);
   }
 
-  /** Lists the IDs that begin with the prefix. Stops after the page that reaches `limit`. */
-  async firstIds(
-    { prefix, limit }: { prefix: string; limit: number },
-    caller?: RequestCaller,
-    start?: string,
-  ): Promise<string[]> {
-    const ids: string[] = [];
-    const pages = cursorPages((after) => this.ids({ prefix, after, limit: LIMITS.rangesMax }, caller, start));
-    for await (const page of pages) {
-      ids.push(...page.ids);
-      if (ids.length >= limit) break;
-    }
-    return ids;
+  /** Lists the IDs that begin with the prefix, of the keys under `start`. Stops after the page that reaches `limit`. */
+  firstIds(wanted: Wanted, caller?: RequestCaller, start = 'consumer/'): Promise<string[]> {
+    return firstOf(wanted, (page) => this.#ids(page, caller, start));
+  }
+
+  /** Like firstIds(), with the positions of the consumers over patterns. */
+  positionIds(wanted: Wanted): Promise<string[]> {
+    return firstOf(wanted, (page) => this.ids(page));
+  }
+
+  /** Lists the keys of the consumers over patterns that begin with the prefix. */
+  patternKeys(prefix: string, caller?: RequestCaller): Promise<string[]> {
+    return this.firstIds({ prefix, limit: Number.POSITIVE_INFINITY }, caller, PATTERN_PREFIX);
+  }
+
+  async pattern(key: string): Promise<StoredPattern | undefined> {
+    const [frame] = await this.#frames([PATTERN_PREFIX + key], undefined);
+    return frame === undefined || frameIsTombstone(frame) ? undefined : JSON.parse(textOf(frame));
+  }
+
+  /** Stores a consumer over patterns, or deletes it. Rejects like a put. */
+  writePattern(key: string, pattern: StoredPattern | undefined): Promise<void> {
+    return this.#write([draftOf(PATTERN_PREFIX + key, pattern)], undefined);
   }
 
   /** Stores the IDs of the tokens that may run a consumer; null removes the restriction. Rejects like a put. */
   async restrict(id: string, tokens: readonly string[] | null, caller?: RequestCaller): Promise<void> {
-    const key = RESTRICTION_PREFIX + id;
-    const value = Buffer.from(tokens === null ? '' : JSON.stringify(tokens));
-    await this.#write([encodeDraft({ key, value, ...(tokens === null && { tombstone: true }) })], caller);
+    await this.#write([draftOf(RESTRICTION_PREFIX + id, tokens ?? undefined)], caller);
   }
 
   /**
-   * Reads the time until which an import may have added old records to the partition, or 0 if none has. Rejects like a
+   * Reads the time until which an import may have added old records to each partition, or 0 if none has. Rejects like a
    * key read.
    */
-  async importedUntilMs(partition: string, caller?: RequestCaller): Promise<number> {
-    const [frame] = await this.#frames([importedUntilKey(partition)], caller);
-    return frame === undefined ? 0 : Number(asBuffer(readFrame(frame).value).toString());
+  async importedUntilMs(partitions: readonly string[], caller?: RequestCaller): Promise<number[]> {
+    const frames = await this.#frames(partitions.map(importedUntilKey), caller);
+    return frames.map((frame) => (frame === undefined ? 0 : Number(textOf(frame))));
   }
 
   /**
@@ -141,42 +174,53 @@ export class ConsumerStore {
    * consumer. Rejects like a put.
    */
   async noteImport(partition: string, untilMs: number): Promise<void> {
-    const ids = await this.firstIds({ prefix: consumerId(partition, ''), limit: 1 });
-    if (ids.length === 0 || (await this.importedUntilMs(partition)) >= untilMs) return;
-    const value = Buffer.from(String(untilMs));
-    await this.#write([encodeDraft({ key: importedUntilKey(partition), value })], undefined);
+    const ids = await this.positionIds({ prefix: consumerId(partition, ''), limit: 1 });
+    if (ids.length === 0 || ((await this.importedUntilMs([partition]))[0] ?? 0) >= untilMs) return;
+    await this.#write([draftOf(importedUntilKey(partition), untilMs)], undefined);
   }
 
-  /** A page of the IDs that begin with the prefix, in order. It may be empty although more follow. */
-  async ids(
-    { prefix, after, limit }: { prefix: string; after?: string | undefined; limit: number },
-    caller?: RequestCaller,
-    start = 'consumer/',
-  ): Promise<{ readonly ids: string[]; readonly next: string | undefined }> {
+  /** A page of the IDs of all positions that begin with the prefix, in order. It may be empty although more follow. */
+  async ids(page: IdsRequest, caller?: RequestCaller): Promise<IdsPage> {
+    const pages = await Promise.all(KINDS.map((kind) => this.#ids(page, caller, `${kind}/`)));
+    const [end] = pages.flatMap(({ next }) => next ?? []).sort();
+    const all = [...new Set(pages.flatMap(({ ids }) => ids))]
+      .filter((id) => end === undefined || id <= end)
+      .sort();
+    return all.length > page.limit
+      ? { ids: all.slice(0, page.limit), next: all[page.limit - 1] }
+      : { ids: all, next: end };
+  }
+
+  async #ids(
+    { prefix, after, limit }: IdsRequest,
+    caller: RequestCaller | undefined,
+    start: string,
+  ): Promise<IdsPage> {
     const range = { prefix: start + prefix, after: after && start + after, limit };
     const { frames, next } = await this.#records.entries(CONSUMERS_PARTITION, range, 'QUORUM', caller);
     const ids = frames.map((frame) => (readFrame(frame).key ?? '').slice(start.length));
     return { ids, next: next?.slice(start.length) };
   }
 
-  /** The IDs of all consumers, in order. Rejects like a range read. */
+  /** The IDs of the consumers of single partitions, in order. Rejects like a range read. */
   allIds(caller?: RequestCaller): Promise<string[]> {
     return this.firstIds({ prefix: '', limit: Number.POSITIVE_INFINITY }, caller);
   }
 
   /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */
-  async write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
-    const { generation, cursor, position, startsAfter, sinceMs, principal, owner, leaseMs } = progress;
-    const value = Buffer.from(
-      JSON.stringify({ generation, cursor, position, startsAfter, sinceMs, principal, owner, leaseMs }),
-    );
-    await this.#write([encodeDraft({ key: `${kind}/${id}`, value })], caller);
+  write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
+    return this.#write([draftOf(`${kind}/${id}`, fieldsOf(progress))], caller);
   }
 
-  async delete(id: string, caller?: RequestCaller): Promise<void> {
-    const value = new Uint8Array(0);
-    await this.#write(
-      KINDS.map((kind) => encodeDraft({ key: `${kind}/${id}`, tombstone: true, value })),
+  /** Stores the progress of up to LIMITS.batchRecordsMax positions at once. Rejects like a put. */
+  async writeProgress(all: readonly (readonly [id: string, progress: Progress])[]): Promise<void> {
+    const drafts = all.map(([id, progress]) => draftOf(`progress/${id}`, fieldsOf(progress)));
+    if (drafts.length > 0) await this.#write(drafts, undefined);
+  }
+
+  delete(id: string, caller?: RequestCaller): Promise<void> {
+    return this.#write(
+      KINDS.map((kind) => draftOf(`${kind}/${id}`, undefined)),
       caller,
     );
   }
@@ -185,11 +229,15 @@ export class ConsumerStore {
     keys: readonly string[],
     caller: RequestCaller | undefined,
   ): Promise<(Uint8Array | undefined)[]> {
-    const queries = keys.map((key) => ({ partition: CONSUMERS_PARTITION, key: putKey(key) }));
-    return (await this.#records.readKeys(queries, 'QUORUM', caller)).map((outcome) => {
-      if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
-      return outcome.frame;
-    });
+    const frames: (Uint8Array | undefined)[] = [];
+    for (const chunk of chunksOf(keys, LIMITS.rangesMax)) {
+      const queries = chunk.map((key) => ({ partition: CONSUMERS_PARTITION, key: putKey(key) }));
+      for (const outcome of await this.#records.readKeys(queries, 'QUORUM', caller)) {
+        if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+        frames.push(outcome.frame);
+      }
+    }
+    return frames;
   }
 
   async #write(drafts: readonly Uint8Array[], caller: RequestCaller | undefined): Promise<void> {
@@ -199,8 +247,49 @@ export class ConsumerStore {
   }
 }
 
+interface Wanted {
+  readonly prefix: string;
+  readonly limit: number;
+}
+
+interface IdsRequest extends Wanted {
+  readonly after?: string | undefined;
+}
+
+interface IdsPage {
+  readonly ids: string[];
+  readonly next: string | undefined;
+}
+
+async function firstOf(
+  { prefix, limit }: Wanted,
+  read: (page: IdsRequest) => Promise<IdsPage>,
+): Promise<string[]> {
+  const ids: string[] = [];
+  for await (const page of cursorPages((after) => read({ prefix, after, limit: LIMITS.rangesMax }))) {
+    ids.push(...page.ids);
+    if (ids.length >= limit) break;
+  }
+  return ids;
+}
+
+/** A put of a value as JSON, or a delete. */
+function draftOf(key: string, value: unknown): Uint8Array {
+  if (value === undefined) return encodeDraft({ key, tombstone: true, value: new Uint8Array(0) });
+  return encodeDraft({ key, value: Buffer.from(JSON.stringify(value)) });
+}
+
+function fieldsOf(progress: Progress): Progress {
+  const { generation, cursor, position, state, startsAfter, sinceMs, principal, owner, leaseMs } = progress;
+  return { generation, cursor, position, state, startsAfter, sinceMs, principal, owner, leaseMs };
+}
+
+function textOf(frame: Uint8Array): string {
+  return asBuffer(readFrame(frame).value).toString();
+}
+
 function parsed(frame: Uint8Array | undefined): StoredConsumer | undefined {
   if (frame === undefined || frameIsTombstone(frame)) return undefined;
-  const { value, version } = readFrame(frame);
-  return { ...JSON.parse(asBuffer(value).toString()), version: formatVersion(version) };
+  const progress: Progress = JSON.parse(textOf(frame));
+  return { ...progress, cursor: storedCursor(progress.cursor), version: formatVersion(frameVersion(frame)) };
 }

@@ -5,12 +5,12 @@
 
 import type { Handlers } from '../../protocol/handler-types.ts';
 import { consumerId } from './consumer-store.ts';
-import type { consumers, leases } from './procedures.ts';
+import type { consumers, consuming } from './procedures.ts';
 import type { ConsumerRegistry } from './serve-leases-and-commits.ts';
 
 export interface ConsumerHandlers {
   readonly consumers: Handlers<typeof consumers>;
-  readonly leases: Handlers<typeof leases>;
+  readonly consuming: Handlers<typeof consuming>;
 }
 
 export function consumersOnNode(registry: ConsumerRegistry): ConsumerHandlers {
@@ -24,19 +24,12 @@ export function consumersOnNode(registry: ConsumerRegistry): ConsumerHandlers {
       restrict: (input, caller) => registry.restrict(input, input.tokens, caller).then(() => input),
       remove: (named, caller) => registry.remove(named, caller).then(() => named),
     },
-    leases: {
+    consuming: {
+      take: (request, caller) => registry.patterns.take(request, caller),
+      commit: (request, caller) => registry.patterns.commit(request, caller),
       keep: ({ leases: held }, caller) => registry.polls.keep(held, caller),
       watch: ({ leases: wanted }, caller) => registry.polls.watch(wanted, caller),
-      async renew(renewal, caller) {
-        const progress = await registry.renew(renewal, caller);
-        if (progress === undefined) return {};
-        const { generation, cursor, position, startsAfter, sinceMs } = progress;
-        const ignoresLowWater =
-          renewal.generation === undefined && (await registry.ignoresLowWater(renewal, progress, caller));
-        const droppedTo = registry.polls.droppedTo(renewal.partitionId);
-        const lease = { generation, cursor, position, startsAfter, ignoresLowWater, droppedTo };
-        return { lease: sinceMs === undefined ? lease : { ...lease, sinceMs } };
-      },
+      renew: async (renewal, caller) => ({ lease: await registry.renew(renewal, caller) }),
     },
   };
 }

@@ -4,14 +4,15 @@
  *
  * A trim first needs a proof that all replicas are fenced at a counter (they refuse new writes up to it) and are
  * identical up to it. Each replica then holds every record up to that counter that was or will be acknowledged. So it
- * is enough to ask the replica that serves the consumer whether all those records arrived before the consumer's
- * committed position.
+ * is enough to ask one replica in which the consumer's cursor has a place whether any of those records is late.
  */
 
-import { handledRecords } from '@mendlog/core/extensions';
+import { handledTo } from '@mendlog/core/extensions';
+import { type Cursor, comparePlaces, passedTo, placeAt } from '@mendlog/transport/tail';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
+import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
-import { type ConsumerStore, consumerId, type Progress, READ_CONSUMERS_MAX } from './consumer-store.ts';
+import { type ConsumerStore, consumerId, type Progress } from './consumer-store.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
 
 /** Resolves to how far a partition may be trimmed, up to the given counter. */
@@ -25,6 +26,12 @@ export interface ConsumerLimitOptions
 
 interface Counters {
   readonly from: number;
+  readonly to: number;
+}
+
+interface HandledQuery {
+  readonly partition: string;
+  readonly cursor: Cursor;
   readonly to: number;
 }
 
@@ -59,20 +66,8 @@ export class ConsumerLimit {
   }
 
   /**
-   * Estimates handledTo() by bisection, without proof that the replicas are identical. The estimate misses records that
-   * arrived late, so it must not be used for a trim.
-   */
-  async estimateHandledTo(partition: string, { from, to }: Counters): Promise<number> {
-    let [handled, unhandled] = [from - 1, to + 1];
-    for (let probe = to; unhandled - handled > 1; probe = Math.floor((handled + unhandled) / 2))
-      if ((await this.handledTo(partition, { from: probe, to: probe })) === probe) handled = probe;
-      else unhandled = probe;
-    return handled;
-  }
-
-  /**
    * Returns the highest counter in the range up to which the `waitFor` consumer has handled every record, or `from - 1`
-   * if there is none. The replicas must be proven identical up to `to`. Rejects like a read.
+   * if there is none. Unless the replicas are proven identical up to `to`, it is only an estimate. Rejects like a read.
    */
   async handledTo(partition: string, counters: Counters): Promise<number> {
     const { catalog, stored } = this.#options;
@@ -86,31 +81,49 @@ export class ConsumerLimit {
   /** Like handledTo(), but for all consumers of the partition too. */
   async handledByAllTo(partition: string, { from, to }: Counters): Promise<number> {
     const { stored } = this.#options;
-    const ids = await stored.firstIds({ prefix: consumerId(partition, ''), limit: READ_CONSUMERS_MAX });
-    let handledTo = await this.handledTo(partition, { from, to });
+    const ids = await stored.positionIds({
+      prefix: consumerId(partition, ''),
+      limit: Number.POSITIVE_INFINITY,
+    });
+    let handled = await this.handledTo(partition, { from, to });
     for (const consumer of ids.length === 0 ? [] : await stored.read(ids))
-      if (consumer !== undefined)
-        handledTo = await this.#handledBy(consumer, partition, { from, to: handledTo });
-    return handledTo;
+      if (consumer !== undefined) handled = await this.#handledBy(consumer, partition, { from, to: handled });
+    return handled;
   }
 
-  async #handledBy(consumer: Progress | undefined, partition: string, counters: Counters): Promise<number> {
-    const { runtime, store, peers, placement, recovery } = this.#options;
+  /** Returns how far a cursor has passed every record of this replica, or null if it has no place here. */
+  async handledHere({ partition, cursor, to }: HandledQuery, caller?: RequestCaller): Promise<number | null> {
+    const { runtime, store, recovery } = this.#options;
+    recovery.expectInSync(partition, undefined);
+    const end = placeAt(store.arrivalEnd());
+    const place = cursor.places.find((one) => one.store === end.store && comparePlaces(one, end) <= 0);
+    return place === undefined
+      ? null
+      : await runCooperatively(runtime, handledTo(store, { partition, place, to }), caller);
+  }
+
+  async #handledBy(
+    consumer: Progress | undefined,
+    partition: string,
+    { from, to }: Counters,
+  ): Promise<number> {
+    const { peers, placement } = this.#options;
     const { epoch } = peers.view;
-    const { from, to } = counters;
-    let handled = { to: from - 1, mayContinue: true };
-    if (consumer?.cursor === undefined) return handled.to;
-    const { node, storeId, arrival, ordinal } = consumer.cursor;
-    if (!placement.replicaSet(partition).includes(node)) return handled.to;
-    while (handled.mayContinue && handled.to < to) {
-      const request = { partition, place: { storeId, arrival, ordinal }, from: handled.to + 1, to };
-      if (node === peers.self) recovery.expectInSync(partition, undefined);
-      handled = await (node === peers.self
-        ? runCooperatively(runtime, handledRecords(store, request))
-        : peers.connectionTo(node).call.peer.handled.query(request));
-      await runtime.nextIteration();
+    const { cursor } = consumer ?? {};
+    if (cursor === undefined) return from - 1;
+    const query = { partition, cursor, to: Math.min(to, passedTo(cursor)) };
+    // A consumer that has begun at the end, and has not read since, is owed nothing below its counter.
+    if (cursor.places.length === 0 && consumer?.state !== undefined) return Math.max(from - 1, query.to);
+    let handled = from - 1;
+    for (const node of peers.nearestFirst(placement.replicaSet(partition))) {
+      if (handled >= query.to || !peers.isAlive(node)) continue;
+      const there = await (node === peers.self
+        ? this.handledHere(query)
+        : peers.connectionTo(node).call.peer.handledTo.query(query));
+      // @mutation hold-ignores-late-records
+      handled = Math.max(handled, there ?? 0);
       peers.view.expect(epoch);
     }
-    return handled.to;
+    return handled;
   }
 }

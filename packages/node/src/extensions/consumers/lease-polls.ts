@@ -9,7 +9,7 @@ import type { ConsumerLeases } from '@mendlog/core/extensions';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX, type StoredConsumer } from './consumer-store.ts';
-import type { HeldLease, LeaseState, WantedLease } from './messages.ts';
+import type { HeldLease, WantedLease } from './messages.ts';
 
 interface LeasePollsParts extends Uses<'runtime' | 'catalog'> {
   readonly stored: ConsumerStore;
@@ -71,13 +71,16 @@ export class LeasePolls {
     });
   }
 
-  async watch(wanted: readonly WantedLease[], caller: RequestCaller): Promise<LeaseState[]> {
+  async watch(wanted: readonly WantedLease[], caller: RequestCaller): Promise<boolean[]> {
     const entries = await this.#entries(wanted, caller);
-    const nowMs = this.#parts.runtime.now();
-    return entries.map(({ id, found }) => [
-      found?.owner === undefined || this.#parts.leases.hasExpired(id, found.version, nowMs, found.leaseMs),
-      found?.cursor?.seenTo ?? 0,
-    ]);
+    return entries.map(({ id, found }) => found === undefined || !this.isLeased(id, found));
+  }
+
+  /** Whether a process holds the lease. An owner's lease expires only while this keeps being asked. */
+  isLeased(id: string, { owner, version, leaseMs }: StoredConsumer): boolean {
+    return (
+      owner !== undefined && !this.#parts.leases.hasExpired(id, version, this.#parts.runtime.now(), leaseMs)
+    );
   }
 
   async #entries(leases: readonly (HeldLease | WantedLease)[], caller: RequestCaller): Promise<Cached[]> {

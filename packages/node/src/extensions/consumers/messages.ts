@@ -1,41 +1,94 @@
 /** What consumers and nodes send each other. */
 
-import { LIMITS } from '@mendlog/core';
-import { TokenId } from '@mendlog/storage/formats';
+import { type ErrorShape, LIMITS } from '@mendlog/core';
+import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX } from '@mendlog/core/extensions';
+import { grantShape, TokenId } from '@mendlog/storage/formats';
 import { z } from 'zod';
 import {
-  ArrivalShape,
   ConsumerName,
   Counter,
-  NodeId,
+  CursorShape,
   PartitionId,
-  VersionShape,
+  PartitionPatterns,
 } from '../../protocol/schemas.ts';
+import type { Lease } from './positions.ts';
 
-const Place = ArrivalShape.extend({ node: NodeId });
-const PLACES_MAX = 1000;
+export const Id = z.string().min(1).max(100);
+/** The most partitions that one process consumes at once. */
+const CONCURRENCY_MAX = 256;
 
-/** The schema of a tail cursor. It omits the partition, whose name depends on the prefix of the caller's token. */
-export const TailCursorShape = Place.extend({
-  lowWater: Counter,
-  lowWaterMs: z.int().optional(),
-  seenTo: Counter.optional(),
-  trimmedTo: Counter.optional(),
-  purgedTo: Counter.optional(),
-  others: z.array(Place).max(PLACES_MAX).readonly(),
-  delivered: z
-    .array(z.object({ origin: VersionShape.shape.origin, from: Counter, to: Counter }))
-    .max(LIMITS.deliveredRunsMax)
-    .readonly()
-    .optional(),
+/** The fields of OriginalCaller. */
+export const CALLER = {
+  callerToken: TokenId.nullish(),
+  callerPrincipal: z.string().optional(),
+  callerGrants: z.object(grantShape).optional(),
+  callerPrefix: z.string().optional(),
+};
+
+/** The process that runs a consumer, and where the consumer begins if it is new. */
+export const RUNNER = {
+  name: ConsumerName,
+  owner: Id,
+  leaseMs: z.number().min(CONSUMER_LEASE_MS).max(CONSUMER_LEASE_MS_MAX).optional(),
+  from: z.union([z.enum(['start', 'end']), Counter]),
+};
+
+export const TakeRequest = z.object({
+  ...RUNNER,
+  patterns: PartitionPatterns,
+  except: PartitionPatterns,
+  concurrency: z.int().min(0).max(CONCURRENCY_MAX),
+  /** The partitions at which the worker has a turn. */
+  held: z.array(PartitionId).max(LIMITS.rangesMax).readonly(),
+  /** What the last response said, so that this call returns when that changes. */
+  isCaughtUp: z.boolean(),
+  isNeeded: z.boolean(),
+  /** Ends the worker. */
+  leaves: z.boolean().optional(),
 });
+export type TakeRequest = z.output<typeof TakeRequest>;
+
+export interface Turn extends Lease {
+  readonly partition: string;
+}
+
+export interface TakeResponse {
+  readonly turns: readonly Turn[];
+  /** For each held partition, its `droppedTo` (see Lease), or null if the worker has lost it. */
+  readonly droppedTo: readonly (number | null)[];
+  readonly refused: readonly { readonly partition: string; readonly error: ErrorShape }[];
+  /** Whether the workers have handled what the partitions held when this one began. */
+  readonly isCaughtUp: boolean;
+  /** Whether partitions wait for one of the worker's slots. */
+  readonly isNeeded: boolean;
+}
+
+export const CommitRequest = z.object({
+  name: ConsumerName,
+  owner: Id,
+  commits: z
+    .array(
+      z.object({
+        partition: PartitionId,
+        generation: Id,
+        cursor: CursorShape.optional(),
+        hasUsedTime: z.boolean().optional(),
+        /** Whether the cursor covers what the partition held when the turn began, and the state, if it covers all. */
+        isCaughtUp: z.boolean().optional(),
+        state: Id.optional(),
+        /** Ends the turn. The partition gets none for this long. */
+        restMs: z.number().min(0).max(CONSUMER_LEASE_MS_MAX).optional(),
+      }),
+    )
+    .max(LIMITS.rangesMax)
+    .readonly(),
+});
+export type CommitRequest = z.output<typeof CommitRequest>;
 
 /** A lease that its owner renews. */
 export type HeldLease = readonly [partition: string, name: string, owner: string, generation: string];
 /** A lease that a process would acquire. */
 export type WantedLease = readonly [partition: string, name: string];
-/** Whether a lease can be acquired, and the counter up to which its consumer is known to have missed no record. */
-export type LeaseState = readonly [isFree: boolean, seenTo: number];
 
 export const TokenIds = z.array(TokenId).max(100).readonly();
 

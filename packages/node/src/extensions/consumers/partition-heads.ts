@@ -1,7 +1,4 @@
-/**
- * Asks one live replica of each partition for its head (highest counter) and its trim watermark. Both are lower bounds,
- * because that replica may be behind.
- */
+/** Asks the live replicas of each partition for its head (highest counter) and its trim watermark. */
 
 import { VERSION_HIGHEST } from '@mendlog/core';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
@@ -13,17 +10,17 @@ type Heads = Map<string, { readonly head: number; readonly trimmedTo: number }>;
 
 const NO_RECORDS = { from: VERSION_HIGHEST, to: VERSION_HIGHEST, limit: 1 };
 
-/** Returns the head and trim watermark by partition. Omits the partitions whose replica does not respond. */
+/** Returns the head and trim watermark by partition. Omits the partitions of which no replica responds. */
 export async function partitionHeads(
   { store, peers, placement }: HeadSources,
   partitions: readonly string[],
   caller: RequestCaller,
 ): Promise<Heads> {
   const byNode = new Map<string, string[]>();
-  for (const partition of partitions) {
-    const node = peers.fitness.coordinatorAmong(placement.oldReplicas(partition));
-    if (node !== undefined) byNode.set(node, [...(byNode.get(node) ?? []), partition]);
-  }
+  // One replica may be far behind, as after a restart.
+  for (const partition of partitions)
+    for (const node of peers.worthWaitingFor(placement.oldReplicas(partition)))
+      byNode.getOrInsertComputed(node, () => []).push(partition);
   const heads: Heads = new Map();
   await Promise.allSettled(
     [...byNode].map(async ([node, names]) => {
@@ -32,7 +29,13 @@ export async function partitionHeads(
         node === peers.self
           ? names.map((partition) => store.list(partition, NO_RECORDS))
           : (await peers.connectionTo(node).call.peer.list.query({ ranges }, forwardedFor(caller))).listings;
-      for (const [i, listing] of listings.entries()) heads.set(names[i] as string, listing);
+      for (const [i, { head, trimmedTo }] of listings.entries()) {
+        const other = heads.get(names[i] as string) ?? { head, trimmedTo };
+        heads.set(names[i] as string, {
+          head: Math.max(head, other.head),
+          trimmedTo: Math.max(trimmedTo, other.trimmedTo),
+        });
+      }
     }),
   );
   return heads;

@@ -1,20 +1,18 @@
 /** The peer calls for consumers. */
 
-import type { Handled, LeaseVote } from '@mendlog/core/extensions';
+import type { LeaseVote } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation, query } from '../../protocol/peer-call.ts';
 import { PartitionOnly } from '../../protocol/peer-calls/shapes.ts';
-import { ArrivalShape, Counter, NodeId } from '../../protocol/schemas.ts';
+import { Counter, CursorShape, NodeId } from '../../protocol/schemas.ts';
 import type { PeersWith } from '../../replica/extension-host.ts';
 
 export const consumerCalls = {
   /**
-   * Returns the counter, within `from` to `to`, up to which a consumer has handled every record. `place` is how far
-   * the consumer has read, in the order in which records arrived at this store. Throws NO_VOTE while recovering.
+   * Returns the counter, at most `to`, up to which a cursor has passed every record of this replica, or null if it has no
+   * place in this store. Throws NO_VOTE while recovering.
    */
-  handled: query(
-    PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
-  ).returns<Handled>(),
+  handledTo: query(PartitionOnly.extend({ cursor: CursorShape, to: Counter })).returns<number | null>(),
   /** Returns this replica's vote on whether the coordinator may give a consumer a new owner. */
   leaseVote: mutation(
     z.object({

@@ -1,16 +1,24 @@
 /** Calls that list and administer consumers, and the lease calls with which a process runs a consumer. */
 
 import { LIMITS } from '@mendlog/core';
-import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, CONSUMERS_PARTITION } from '@mendlog/core/extensions';
-import { TokenId } from '@mendlog/storage/formats';
-import type { TailCursor } from '@mendlog/transport/tail';
+import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation, query } from '../../api/calls/json-call.ts';
 import { WRITE_ERRORS } from '../../api/calls/records/procedures.ts';
 import { Position } from '../../api/calls/time-input.ts';
 import { mutation as binaryMutation } from '../../protocol/binary-call.ts';
-import { ConsumerName, Counter, PageLimit, PartitionId } from '../../protocol/schemas.ts';
-import { ConsumerState, type LeaseState, TailCursorShape, TokenIds } from './messages.ts';
+import { ConsumerName, CursorShape, PageLimit, PartitionId } from '../../protocol/schemas.ts';
+import {
+  CALLER,
+  CommitRequest,
+  ConsumerState,
+  Id,
+  RUNNER,
+  TakeRequest,
+  type TakeResponse,
+  TokenIds,
+} from './messages.ts';
+import type { Lease } from './positions.ts';
 
 /** All calls run on the node that holds the leases. */
 const ROUTE = { coordinatorOf: CONSUMERS_PARTITION };
@@ -18,8 +26,6 @@ const ROUTE = { coordinatorOf: CONSUMERS_PARTITION };
 const Named = z.strictObject({ partitionId: PartitionId, name: ConsumerName });
 
 const Restriction = Named.extend({ tokens: TokenIds.nullable() });
-
-const Id = z.string().min(1).max(100);
 
 export const consumers = {
   list: query({
@@ -83,49 +89,31 @@ export const consumers = {
   }),
 };
 
-/** A granted consumer lease: the state from which the process that holds it resumes consuming. */
-export interface Lease {
-  readonly generation: string;
-  readonly cursor?: TailCursor | undefined;
-  readonly position: number;
-  /**
-   * For a consumer without a cursor, the counter up to which records were already trimmed, or older than `sinceMs`,
-   * when it was created or reset. Skipping those records is not a gap.
-   */
-  readonly startsAfter?: number | undefined;
-  readonly sinceMs?: number | undefined;
-  /**
-   * Whether the consumer must read a replica that its cursor does not know from the start. Normally it skips the records
-   * below the cursor's low-water mark, a counter and time up to which it has seen everything, but that would miss old
-   * records that were imported since. Set only when the lease is acquired.
-   */
-  readonly ignoresLowWater: boolean;
-  /** The counter up to which dropping the partition has removed its records. */
-  readonly droppedTo?: number | undefined;
-}
-
 const MANY = { needs: 'read', route: ROUTE, scope: 'custom', audit: false } as const;
 
-export const leases = {
+/** These calls check the caller's permissions and apply its prefix themselves, on the node that serves them. */
+const OF_PATTERN = { ...MANY, scope: 'cluster', forwardsCaller: true } as const;
+
+export const consuming = {
+  /** Waits for a worker's next turns at the partitions of a pattern, and renews its lease. */
+  take: binaryMutation(TakeRequest.extend(CALLER), OF_PATTERN).returns<TakeResponse>(),
+
+  /** Commits the cursors of a worker's turns, and may end those. Returns whether it still holds each partition. */
+  commit: binaryMutation(CommitRequest.extend(CALLER), OF_PATTERN).returns<boolean[]>(),
+
   /**
    * Acquires or renews a consumer's lease, and commits its cursor. If the response has no `lease`, the caller does not
    * hold the lease and has to acquire it again.
    */
   renew: binaryMutation(
     z.object({
-      ...Named.shape,
-      owner: Id,
-      leaseMs: z.number().min(CONSUMER_LEASE_MS).max(CONSUMER_LEASE_MS_MAX).optional(),
+      ...RUNNER,
+      ...CALLER,
+      partitionId: PartitionId,
       generation: Id.optional(),
-      commit: z
-        .object({ cursor: TailCursorShape, position: Counter, hasUsedLowWater: z.boolean().optional() })
-        .optional(),
+      cursor: CursorShape.optional(),
+      hasUsedTime: z.boolean().optional(),
       release: z.boolean().optional(),
-      sinceMs: Counter.optional(),
-      unlessSeenTo: Counter.optional(),
-      callerToken: TokenId.nullish(),
-      callerPrincipal: z.string().optional(),
-      callerAdministers: z.boolean().optional(),
     }),
     { needs: 'read', route: ROUTE, scope: 'partition', audit: false, forwardsCaller: true },
   ).returns<{ readonly lease?: Lease | undefined }>(),
@@ -146,5 +134,5 @@ export const leases = {
   watch: binaryMutation(
     z.object({ leases: z.array(z.tuple([PartitionId, ConsumerName])).max(LIMITS.rangesMax) }),
     MANY,
-  ).returns<LeaseState[]>(),
+  ).returns<boolean[]>(),
 };

@@ -5,7 +5,7 @@
 
 import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases, limitError } from '@mendlog/core/extensions';
-import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
+import { AT_END, atTime, type Cursor, cursorAt } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import { type OriginalCaller, originalCallerOf } from '../../protocol/identity.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
@@ -22,11 +22,14 @@ import { LeaseElection } from './lease-election.ts';
 import { LeasePolls } from './lease-polls.ts';
 import type { ConsumerState } from './messages.ts';
 import { partitionHeads } from './partition-heads.ts';
+import { PatternConsumers } from './pattern-consumers.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
+import { committed, isAhead, type Lease, leaseOf, refusalOf } from './positions.ts';
 
 export interface ConsumerRegistryOptions
   extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey'> {
   readonly peers: ConsumerPeers;
+  readonly drops: { droppedTo(partition: string): Promise<number> };
 }
 
 interface Named {
@@ -34,11 +37,8 @@ interface Named {
   readonly name: string;
 }
 
-interface Commit {
-  readonly cursor: TailCursor;
-  readonly position: number;
-  readonly hasUsedLowWater?: boolean | undefined;
-}
+type Holder = Pick<Progress, 'principal' | 'owner' | 'leaseMs'>;
+type Start = 'start' | 'end' | number;
 
 export interface Renewal extends Named, OriginalCaller {
   readonly owner: string;
@@ -48,12 +48,11 @@ export interface Renewal extends Named, OriginalCaller {
    * to become the owner.
    */
   readonly generation?: string | undefined;
-  readonly commit?: Commit | undefined;
-  /** The write time from which the consumer reads, if this call creates it. */
-  readonly sinceMs?: number | undefined;
+  readonly cursor?: Cursor | undefined;
+  readonly hasUsedTime?: boolean | undefined;
+  /** Where the consumer begins, if this call creates it. */
+  readonly from: Start;
   readonly release?: boolean | undefined;
-  /** If set, the caller does not want the lease if the consumer has already seen every record up to this counter. */
-  readonly unlessSeenTo?: number | undefined;
 }
 
 interface ListRequest {
@@ -70,6 +69,7 @@ export class ConsumerRegistry {
   readonly stored: ConsumerStore;
   readonly polls: LeasePolls;
   readonly election: LeaseElection;
+  readonly patterns: PatternConsumers;
   readonly #options: ConsumerRegistryOptions;
   readonly #leases = new ConsumerLeases();
   readonly #mutex = new KeyedMutex();
@@ -80,51 +80,56 @@ export class ConsumerRegistry {
     this.stored = new ConsumerStore(options.records);
     this.polls = new LeasePolls({ ...options, stored: this.stored, leases: this.#leases });
     this.election = new LeaseElection({ ...options, leases: this.#leases });
+    this.patterns = new PatternConsumers({
+      ...options,
+      stored: this.stored,
+      isLeased: (id, found) => this.polls.isLeased(id, found),
+      ignoresTime: (positions) => this.#ignoresTime(positions),
+      recentDrop: (partition) => this.polls.droppedTo(partition),
+      droppedTo: (partition) => options.drops.droppedTo(partition),
+      expectRoom: () => this.#expectRoom(),
+    });
   }
 
   /**
    * Acquires, renews or releases a consumer's lease, and stores any commit. Creates the consumer if necessary. Resolves
-   * to its progress, or to undefined if the caller does not get the lease.
+   * to undefined if the caller does not get the lease.
    */
-  renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
-    const {
-      owner,
-      leaseMs,
-      generation,
-      commit,
-      release,
-      sinceMs,
-      unlessSeenTo = Number.POSITIVE_INFINITY,
-    } = renewal;
+  renew(renewal: Renewal, caller: RequestCaller): Promise<Lease | undefined> {
+    const { partitionId: partition, name, owner, leaseMs, generation, cursor, release } = renewal;
     const original = originalCallerOf(caller.identity, renewal);
     return this.#with(renewal, caller, async (id, found) => {
       const [tokens] = original.callerToken === null ? [] : await this.stored.restrictions([id], caller);
-      expectMayRun(original, { name: renewal.name, principal: found?.principal, tokens });
-      if ((found?.cursor?.seenTo ?? 0) >= unlessSeenTo) return undefined;
+      const refusal = refusalOf(original, { partition, name, principal: found?.principal, tokens });
+      if (refusal !== undefined) throw refusal;
       const isOwner = found?.owner === owner;
+      const commit =
+        generation === undefined || cursor === undefined
+          ? undefined
+          : { ...committed(cursor), state: undefined };
       if (generation !== undefined) {
         if (found?.generation !== generation) return undefined;
-        // Refuse a commit whose cursor may have skipped imported records because of its low-water mark. An import is
-        // recorded before it stores anything, so this check cannot miss one.
-        if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, found, caller))) return undefined;
+        // Refuse a commit whose cursor may have skipped imported records because of their time. An import is recorded
+        // before it stores anything, so this check cannot miss one.
+        if (renewal.hasUsedTime && (await this.#ignoresTime([[id, found.cursor]]))[0]) return undefined;
         // Accept a former owner's commit too, or two processes with slow handlers would repeat one batch for ever.
-        if (!isOwner && commit !== undefined && isAhead(commit, found))
+        if (!isOwner && cursor !== undefined && isAhead(cursor, found))
           await this.stored.write('progress', id, { ...found, ...commit }, caller);
         if (!isOwner) return undefined;
       }
-      if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
+      if (!isOwner && (!(await this.#mayGrant(id, found)) || this.patterns.isHeld(partition, name)))
+        return undefined;
       const principal = found?.principal ?? original.callerPrincipal;
       const lease = { leaseMs, principal, owner: release === true ? undefined : owner };
       // A new consumer is stored with its owner, or another coordinator could find its lease free.
-      const before =
-        found ?? (await this.#create(renewal, { position: 0, sinceMs, ...commit, ...lease }, caller));
-      // Without a generation, a commit only says where a new consumer begins. It must not move one that exists.
-      const progress = generation === undefined ? undefined : commit;
-      const after = { ...before, ...progress, ...lease };
-      if (progress !== undefined || after.owner !== before.owner || principal !== before.principal)
+      const before = found ?? (await this.#create(renewal, renewal.from, lease, caller));
+      const after = { ...before, ...commit, ...lease };
+      if (commit !== undefined || after.owner !== before.owner || principal !== before.principal)
         await this.stored.write('progress', id, after, caller);
+      const [ignoresTime = false] =
+        generation === undefined ? await this.#ignoresTime([[id, after.cursor]]) : [];
       this.#leases.renew(id, this.#options.runtime.now());
-      return after;
+      return leaseOf(after, ignoresTime, this.polls.droppedTo(partition));
     });
   }
 
@@ -144,36 +149,34 @@ export class ConsumerRegistry {
   }
 
   /**
-   * Returns whether the consumer must read a replica from its start if its cursor has no position in that replica.
-   * Otherwise it skips ahead by the cursor's low-water mark, which would miss imported records with an old counter and
-   * time. Always true for a consumer that retention waits for.
+   * Returns whether each consumer must read a store from its start if its cursor has no place there. Otherwise it skips
+   * by the cursor's time, which would miss imported records. Always true for a consumer that retention waits for.
    */
-  async ignoresLowWater(
-    { partitionId, name }: Named,
-    { cursor }: Progress,
-    caller: RequestCaller,
-  ): Promise<boolean> {
-    if (this.#options.catalog.optionsOf(partitionId).waitFor === name) return true;
-    return (await this.stored.importedUntilMs(partitionId, caller)) > (cursor?.lowWaterMs ?? 0);
+  async #ignoresTime(
+    positions: readonly (readonly [id: string, cursor: Cursor | undefined])[],
+  ): Promise<boolean[]> {
+    const { catalog } = this.#options;
+    const placed = positions.filter(([, cursor]) => cursor?.places.length).map(([id]) => partitionOf(id));
+    const importedMs = await this.stored.importedUntilMs(placed);
+    return positions.map(([id, cursor]) => {
+      const partition = partitionOf(id);
+      const isAwaited = consumerId(partition, catalog.optionsOf(partition).waitFor ?? '') === id;
+      return isAwaited || (importedMs[placed.indexOf(partition)] ?? 0) > (cursor?.timeMs ?? 0);
+    });
   }
 
   /**
    * Moves a consumer to the partition's start, its end or a time in milliseconds, and creates it if necessary. A
    * process that is consuming follows at its next lease renewal.
    */
-  async reset(named: Named, to: 'start' | 'end' | number, caller: RequestCaller): Promise<ConsumerState> {
+  async reset(named: Named, to: Start, caller: RequestCaller): Promise<ConsumerState> {
     const { partitionId } = named;
-    const end =
-      to === 'end'
-        ? await endCursor(partitionId, this.#options.records.tailNodes(partitionId), caller.signal)
-        : undefined;
-    const sinceMs = typeof to === 'number' ? to : undefined;
-    const start = { sinceMs, cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
     const progress = await this.#with(named, caller, (_, found) =>
       found === undefined
-        ? this.#create(named, start, caller)
-        : this.#start(named, { ...start, principal: found.principal }, caller),
+        ? this.#create(named, to, {}, caller)
+        : this.#start(named, to, { principal: found.principal }, caller),
     );
+    this.patterns.revoke(partitionId, named.name);
     const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
     return state as ConsumerState;
   }
@@ -190,6 +193,7 @@ export class ConsumerRegistry {
       if (restricted.length >= most && !restricted.includes(id))
         throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
       await this.stored.restrict(id, tokens, caller);
+      this.patterns.revoke(named.partitionId, named.name);
       if (found === undefined) return;
       // Revoke the lease: the owner's token may be excluded now, and its lease can last for an hour.
       const owner = tokens === null ? found.owner : undefined;
@@ -206,6 +210,7 @@ export class ConsumerRegistry {
         throw new MendlogError('BAD_REQUEST', `the consumer ${name} is active: stop its processes first`, {
           details: { isActive: true },
         });
+      await this.patterns.forget(named.partitionId, name);
       await this.stored.delete(id, caller);
     });
   }
@@ -250,6 +255,7 @@ export class ConsumerRegistry {
   }
 
   #isActive(id: string, { owner, leaseMs }: Progress): boolean {
+    if (this.patterns.isRunning(partitionOf(id), id.slice(id.indexOf('/') + 1))) return true;
     return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now(), leaseMs);
   }
 
@@ -266,8 +272,8 @@ export class ConsumerRegistry {
   }
 
   /** Creates a consumer. Rejects with TOO_LARGE if there are too many consumers. */
-  async #create(named: Named, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
-    const { consumersMax, partitionConsumersMax } = LIMITS;
+  async #create(named: Named, from: Start, lease: Holder, caller: RequestCaller): Promise<Progress> {
+    const { partitionConsumersMax } = LIMITS;
     const prefix = consumerId(named.partitionId, '');
     const ids = await this.stored.firstIds({ prefix, limit: partitionConsumersMax }, caller);
     if (ids.length >= partitionConsumersMax)
@@ -276,33 +282,34 @@ export class ConsumerRegistry {
         partitionId: named.partitionId,
         max: partitionConsumersMax,
       });
-    if (!(await this.#hasRoom())) throw limitError({ limit: 'consumers', max: consumersMax });
-    return await this.#start(named, start, caller);
+    await this.#expectRoom();
+    return await this.#start(named, from, lease, caller);
   }
 
   /**
-   * Returns whether the cluster may have another consumer. The record count is only an upper bound: a consumer takes
-   * two records, but so does a removed one until its tombstones are purged.
+   * Rejects with TOO_LARGE unless the cluster may have another consumer. The record count is only an upper bound: a
+   * consumer takes two records, but so does a removed one until its tombstones are purged.
    */
-  async #hasRoom(): Promise<boolean> {
+  async #expectRoom(): Promise<void> {
     const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
-    if (records < 2 * LIMITS.consumersMax) return true;
+    if (records < 2 * LIMITS.consumersMax) return;
     this.#makingRoom ??= this.#makeRoom().finally(() => {
       this.#makingRoom = undefined;
     });
-    return await this.#makingRoom;
+    if (!(await this.#makingRoom)) throw limitError({ limit: 'consumers', max: LIMITS.consumersMax });
   }
 
   /** At the limit, removes stopped consumers of dropped partitions. Resolves to whether another may be created. */
   async #makeRoom(): Promise<boolean> {
     const ids = await this.stored.allIds();
-    if (ids.length < LIMITS.consumersMax) return true;
+    const max = LIMITS.consumersMax - (await this.stored.patternKeys('')).length;
+    if (ids.length < max) return true;
     let removed = 0;
     for (let at = 0; at < ids.length && removed < RECLAIMED_MAX; at += RECLAIMED_MAX)
       removed += await this.countReclaimable(ids.slice(at, at + RECLAIMED_MAX), (id) =>
         this.stored.delete(id).finally(() => this.polls.invalidate(id)),
       );
-    return ids.length - removed < LIMITS.consumersMax;
+    return ids.length - removed < max;
   }
 
   /**
@@ -330,61 +337,23 @@ export class ConsumerRegistry {
 
   async #start(
     { partitionId, name }: Named,
-    start: Omit<Progress, 'generation'>,
+    from: Start,
+    lease: Holder,
     caller: RequestCaller,
   ): Promise<Progress> {
     const { records, runtime } = this.#options;
-    const position =
-      start.sinceMs === undefined
-        ? start.position
-        : await counterBefore(start.sinceMs, (range) => records.scan(partitionId, range, 'QUORUM', caller));
-    const heads =
-      start.cursor === undefined ? await partitionHeads(this.#options, [partitionId], caller) : undefined;
-    // If no replica responds, assume that nothing was trimmed: reporting a false gap is better than missing a real one.
-    const startsAfter = heads && Math.max(position, heads.get(partitionId)?.trimmedTo ?? 0);
-    const progress = { ...start, position, startsAfter, generation: runtime.randomUUID() };
+    const sinceMs = typeof from === 'number' ? from : undefined;
+    let start: Pick<Progress, 'cursor' | 'position' | 'startsAfter'>;
+    if (from === 'start') {
+      // If no replica responds, assume that nothing was trimmed: reporting a false gap is better than missing a real one.
+      const heads = await partitionHeads(this.#options, [partitionId], caller);
+      start = { position: 0, startsAfter: heads.get(partitionId)?.trimmedTo ?? 0 };
+    } else
+      start = committed(
+        await cursorAt(records.tails, partitionId, from === 'end' ? AT_END : atTime(from), caller.signal),
+      );
+    const progress = { ...start, ...lease, sinceMs, generation: runtime.randomUUID() };
     await this.stored.write('consumer', consumerId(partitionId, name), progress, caller);
     return progress;
   }
-}
-
-/**
- * Whether a commit advances the stored progress. Compares arrival positions if both cursors are from the same store,
- * and otherwise, or if those are equal, their highest counters.
- */
-function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
-  if (stored.cursor?.storeId !== cursor.storeId) return position >= stored.position;
-  return (
-    (cursor.arrival - stored.cursor.arrival ||
-      cursor.ordinal - stored.cursor.ordinal ||
-      position - stored.position) > 0
-  );
-}
-
-interface Guarded {
-  readonly name: string;
-  /** Who first ran the consumer. */
-  readonly principal: string | undefined;
-  /** The IDs of the tokens to which an administrator has restricted it. */
-  readonly tokens: readonly string[] | undefined;
-}
-
-/** Throws FORBIDDEN unless the caller may run the consumer. Anyone else who did would make it miss records. */
-function expectMayRun(
-  { callerToken, callerPrincipal, callerAdministers }: OriginalCaller,
-  { name, principal, tokens }: Guarded,
-): void {
-  if (callerToken === null) return;
-  if (tokens !== undefined) {
-    if (tokens.some((id) => id === callerToken)) return;
-    throw new MendlogError(
-      'FORBIDDEN',
-      `the consumer ${name} is restricted to certain tokens, and ${callerToken} is not one of them`,
-    );
-  }
-  if (principal === undefined || callerAdministers || callerPrincipal === principal) return;
-  throw new MendlogError(
-    'FORBIDDEN',
-    `the consumer ${name} belongs to whoever first ran it, with a token of another name or with the secret: choose another consumer name, or hand it over with mendlog consumers restrict`,
-  );
 }

@@ -1,8 +1,6 @@
 /** Consumers: named readers whose position the cluster stores, and of which one process at a time is running. */
 
-import { handledRecords } from '@mendlog/core/extensions';
 import type { Metric } from '../../api/metrics/metric-text.ts';
-import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
 import { ConsumerCensus } from './consumer-census.ts';
@@ -11,7 +9,7 @@ import { type ConsumerHandlers, consumersOnNode } from './handlers.ts';
 import { ConsumerLimit } from './hold-back-retention.ts';
 import { ImportNotices } from './import-notices.ts';
 import type { consumerCalls } from './peer-calls.ts';
-import { ConsumerRegistry } from './serve-leases-and-commits.ts';
+import { ConsumerRegistry, type ConsumerRegistryOptions } from './serve-leases-and-commits.ts';
 
 export interface Consumers {
   readonly registry: ConsumerRegistry;
@@ -23,9 +21,12 @@ export interface Consumers {
   readonly gauges: readonly Metric[];
 }
 
-export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers {
-  const { runtime, store, recovery } = host;
-  const registry = new ConsumerRegistry(host);
+export function startConsumers(
+  host: HostWith<typeof consumerCalls>,
+  drops: ConsumerRegistryOptions['drops'],
+): Consumers {
+  const registry = new ConsumerRegistry({ ...host, drops });
+  host.hooks.closeOnStop(registry.patterns);
   const { stored } = registry;
   const limit = new ConsumerLimit({ ...host, stored });
   host.hooks.limitPurges((partition, counters) => limit.handledByAllTo(partition, counters));
@@ -38,10 +39,7 @@ export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers 
     census,
     handlers: consumersOnNode(registry),
     peerHandlers: {
-      handled(request, caller) {
-        recovery.expectInSync(request.partition, undefined);
-        return runCooperatively(runtime, handledRecords(store, request), caller);
-      },
+      handledTo: (request, caller) => limit.handledHere(request, caller),
       leaseVote: (request) => registry.election.vote(request),
     },
     gauges: consumerGauges({ ...host, registry }),

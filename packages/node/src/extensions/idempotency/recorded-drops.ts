@@ -1,10 +1,10 @@
 /**
- * Remembers partition drops, because a drop frees a partition's idempotency keys and a trim does not. The catalog has a
- * drop's floor (the highest counter that it removed) only until the catalog is cleaned up. The floor is then stored in
+ * Remembers partition drops, because a drop frees a partition's idempotency keys and is no gap for its consumers, unlike
+ * a trim. The catalog has a drop's floor (the highest counter that it removed) only until the catalog is cleaned up. The floor is then stored in
  * the partition of the idempotency keys, so it expires later than the keys that it frees.
  */
 import { draftOf, isSerialPartition, LIMITS, readFrame } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { RegisterStore } from '../../quorum/compare-and-set-register.ts';
@@ -42,11 +42,9 @@ export class RecordedDrops {
       return floor === 0 ? [] : draftOf({ key: keyOf(partition), value: Buffer.from(String(floor)) });
     });
     // A serial partition has its keys in a companion.
-    if (
-      drafts.length === 0 ||
-      !(partitions.some(isSerialPartition) || (await survey.isKnown(IDEMPOTENCY_PARTITION)))
-    )
-      return;
+    if (drafts.length === 0) return;
+    const isUsed = partitions.some(isSerialPartition) || (await survey.isKnown(IDEMPOTENCY_PARTITION));
+    if (!isUsed && !(await survey.isKnown(CONSUMERS_PARTITION))) return;
     const how = { partition: IDEMPOTENCY_PARTITION, level: 'QUORUM', caller: LOCAL_CALLER } as const;
     while (drafts.length > 0) await writer.write(drafts.splice(0, LIMITS.rangesMax), how);
   }

@@ -8,7 +8,7 @@ import type { PartitionSize, UsageSurvey } from './usage-survey.ts';
 export interface PlanParts {
   readonly rules: RuleRegistry;
   readonly usageSurvey: UsageSurvey;
-  readonly consumerLimit: Pick<ConsumerLimit, 'estimateHandledTo'>;
+  readonly consumerLimit: Pick<ConsumerLimit, 'handledTo'>;
 }
 
 export type HeldBy = 'key' | 'consumer';
@@ -64,7 +64,7 @@ export async function planRule(
   const ranges = [];
   for (const { partition, trimmedTo, head, storedBytes } of sizes) {
     const from = trimmedTo + 1;
-    const to = await consumerLimit.estimateHandledTo(partition, { from, to: head }).catch(() => trimmedTo);
+    const to = await consumerLimit.handledTo(partition, { from, to: head }).catch(() => trimmedTo);
     if ((storedBytes * (head - to)) / (head - trimmedTo) > LAG_SHARE_MAX * maxTotalBytes)
       heldBy.set(partition, 'consumer');
     ranges.push({ partition, from, to });

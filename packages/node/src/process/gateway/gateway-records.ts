@@ -2,19 +2,16 @@
 
 import { decodeItems } from '@mendlog/core';
 import { unlessUnknownCall } from '@mendlog/transport/previous-release';
-import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.ts';
-import type { Placement } from '../../peers/replica-set-cache.ts';
 import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
 import { packWrite, unpackOutcomes } from '../../protocol/packed-writes.ts';
-import type { RecordService } from '../../protocol/record-service.ts';
+import type { RecordService, Tails } from '../../protocol/record-service.ts';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import { forwardedWrite, routeWrites, sharingCalls } from '../../quorum/route-writes.ts';
-import { tailNodesOf } from '../../replica/tails/tail-nodes.ts';
-import { notReplica } from '../../replica/tails/tails.ts';
 import { idReads, keyReads } from './gateway-reads.ts';
 
-export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
+export function gatewayRecords(nodes: Nodes, tails: Tails): RecordService {
+  const { runtime } = tails;
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   const send = sharingCalls(async (nodeId, part, options, caller) => {
     const write = nodes.callTo(nodeId).batches[options.settles ? 'settle' : 'write'];
@@ -78,14 +75,8 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
       return { frames: decodeItems(packed), next };
     },
 
-    tail({ partition }) {
-      throw notReplica('a gateway', partition, placement.replicaSet(partition));
-    },
+    tails,
     readingOptions: (partitionId) =>
       nodes.forward(partitionId, (calls) => calls.partitions.get.query({ partitionId })),
-    tailNodes: (partition) => tailNodesOf({ runtime, peers: nodes.peers, placement }, undefined, partition),
-    tailEnd: async ({ partition }) => {
-      throw notReplica('a gateway', partition, placement.replicaSet(partition));
-    },
   };
 }

@@ -21,7 +21,6 @@ import { merkleOnGateway } from '../../api/calls/merkle/handlers.ts';
 import { partitionsOnGateway } from '../../api/calls/partitions/handlers.ts';
 import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.ts';
 import { relayHandlers } from '../../api/calls/relay/handlers.ts';
-import { RelayedTails } from '../../api/calls/relay/relayed-tails.ts';
 import { tokenHandlers } from '../../api/calls/tokens/handlers.ts';
 import { verificationOnGateway } from '../../api/calls/verification/handlers.ts';
 import { OriginGuard } from '../../api/http/block-cross-site-requests.ts';
@@ -44,6 +43,7 @@ import { Clocks } from '../../peers/clock-skew.ts';
 import { MembershipView } from '../../peers/membership-view.ts';
 import { isMajorityAlive, Peers } from '../../peers/peer-heartbeats.ts';
 import { Placement } from '../../peers/replica-set-cache.ts';
+import { TailService } from '../../replica/tails/tail-service.ts';
 import {
   checkTimeoutOrder,
   SERVER_DEFAULTS,
@@ -157,7 +157,14 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const clocks = new Clocks({ runtime, peers, view, log });
   warnOfOtherLayouts(peers, layout, log);
   const clusterNodes = new Nodes<NodeCalls>(peers, placement);
-  const records = gatewayRecords(runtime, clusterNodes, placement);
+  const tails = new TailService({
+    runtime,
+    peers,
+    placement,
+    clocks,
+    tailsMax: options.tailsMax ?? SERVER_DEFAULTS.tailsMax,
+  });
+  const records = gatewayRecords(clusterNodes, tails);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const appendKeys = new AppendKeyBinding({ kernel, secret: accepted.at(-1) ?? accepted[0] });
@@ -165,17 +172,16 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const clusterAccess = new ClusterAccess(options, { runtime, peers, log });
   const refusals = new TokenRefusals(runtime, log);
   const jobs = clusterJobs(runtime, peers);
-  const relayedTails = new RelayedTails();
   const handlers = gatewayHandlers(clusterNodes, {
     records: recordsWithIngest(runtime, records),
     batches: batchHandlers(records),
-    relay: relayHandlers(peers, relayedTails),
+    relay: relayHandlers(peers),
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(
       clusterNodes,
       { runtime, placement, clocks, access: clusterAccess },
       processMetrics(runtime, log, refusals),
-      () => [relayedTails.usage],
+      () => [tails.usage],
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),

@@ -1,7 +1,7 @@
 /** Starts and stops a node: storage, then the replica, its extensions and the API. The simulator runs it on fake ports. */
 
 import { RELEASE_VERSION } from '@mendlog/core';
-import { type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
+import { limitWarnings } from '@mendlog/core/extensions';
 import type { Matcher } from '@mendlog/query';
 import { labelOf } from '@mendlog/transport/cluster-label';
 import { isLoopback } from '@mendlog/transport/psk';
@@ -10,7 +10,6 @@ import { Authenticator } from '../../api/access/authentication.ts';
 import { ClusterAccess, ownAccessMode } from '../../api/access/open-or-token-access.ts';
 import { TokenRefusals } from '../../api/access/token-refusals.ts';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.ts';
-import { RelayedTails } from '../../api/calls/relay/relayed-tails.ts';
 import { OriginGuard } from '../../api/http/block-cross-site-requests.ts';
 import { drainServer } from '../../api/http/drain-and-shut-down.ts';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.ts';
@@ -97,8 +96,6 @@ export async function startNode<Server extends NodeServer>(
   const clusterAccess = new ClusterAccess(options, replica);
   const isOpen = (): boolean => clusterAccess.mode === 'open' && !isLoopback(listen.host);
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
-  const relayedTails = new RelayedTails(replica.self);
-  const tailLimits = (): LimitUsage[] => [records.tailUsage(), relayedTails.usage];
   const totals = withFailingTasks(tasks, () => ({
     ...replica.changedPartitions.totals(),
     kernel: replica.kernel.kind,
@@ -111,7 +108,7 @@ export async function startNode<Server extends NodeServer>(
     ...lossTotals(replica.losses),
     refusalReasons: replica.peers.refusalReasons,
     ...running.status(),
-    limits: limitWarnings([...running.limits.latest, ...tailLimits()]),
+    limits: limitWarnings([...running.limits.latest, replica.tails.usage]),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(replica.foundingZones.isPending
       ? { isApplyingZones: true as const }
@@ -137,7 +134,6 @@ export async function startNode<Server extends NodeServer>(
     metrics,
     totals,
     activity,
-    relayedTails,
     hasSecret: options.secret !== undefined,
     announcedAccess: () => clusterAccess.announced,
     access: clusterAccess,
@@ -209,7 +205,7 @@ export async function startNode<Server extends NodeServer>(
   metrics.all.push(
     ...stateGauges(replica, { totals, disk, forecast, gate, faults: server.faults }),
     ...running.gauges,
-    ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()]),
+    ...limitGauges(async () => [...(await running.limits.forScrape()), replica.tails.usage]),
     ...processMetrics(replica.runtime, log, refusals),
   );
 

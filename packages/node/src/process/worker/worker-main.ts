@@ -25,7 +25,6 @@ export type WorkerMethods = typeof methods;
 
 let running: Awaited<ReturnType<typeof startSystemNode>>;
 const operations = new Map<number, AbortController>();
-const tails = new Map<number, ReturnType<typeof running.service.tail>>();
 
 function signalOf(id: number): AbortSignal {
   const controller = new AbortController();
@@ -51,21 +50,14 @@ const methods = {
   readiness: () => running.readiness(),
   service: ({ name, args }: { name: string; args: unknown[] }): unknown =>
     Reflect.apply(Reflect.get(running.service, name), undefined, args),
-  openTail({ id, query }: { id: number; query: Parameters<typeof running.service.tail>[0] }) {
-    tails.set(id, running.service.tail(query, signalOf(id)));
-  },
-  nextTailPage: (id: number) => tails.get(id)?.next(),
   backup({ id, folder }: { id: number; folder: string }) {
     const onProgress = (progress: BackupProgress) => void host.call('backupProgress', { id, progress });
     return running.storage.disk.backup(folder, { signal: signalOf(id), onProgress });
   },
-  /** Ends a tail or a backup, or forgets one that has ended. */
-  async cancel(id: number) {
-    const tail = tails.get(id);
+  /** Ends a backup, or forgets one that has ended. */
+  cancel(id: number) {
     operations.get(id)?.abort();
     operations.delete(id);
-    tails.delete(id);
-    await tail?.return();
   },
   halt,
   async close() {

@@ -144,21 +144,5 @@ function serviceOver(
     name,
     (...args: unknown[]) => calls.call('service', { name, args }),
   ]);
-  const special: Pick<Service, 'isStandalone' | 'tail' | 'tailNodes'> = {
-    isStandalone,
-    async *tail(query, signal) {
-      if (signal?.aborted) return;
-      using operation = cancellable(calls, signal);
-      await calls.call('openTail', { id: operation.id, query });
-      for (;;) {
-        const next = await calls.call('nextTailPage', operation.id);
-        if (next === undefined || next.done === true) return;
-        yield next.value;
-      }
-    },
-    tailNodes() {
-      throw new MendlogError('BAD_REQUEST', 'connections cannot cross threads: use node.client() to tail');
-    },
-  };
-  return { ...Object.fromEntries(forwarded), ...special };
+  return { ...Object.fromEntries(forwarded), isStandalone };
 }

@@ -3,7 +3,15 @@
  * writes, so it rejects the calls that count toward a quorum with NO_VOTE.
  */
 
-import { type ErrorShape, LIMITS, type Listing, RUN_BITS, type TimeRanges } from '@mendlog/core';
+import {
+  type ArrivalCursor,
+  type ErrorShape,
+  LIMITS,
+  type Listing,
+  type PartitionSummary,
+  RUN_BITS,
+  type TimeRanges,
+} from '@mendlog/core';
 import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
 import type { Outline } from '@mendlog/query';
 import { z } from 'zod';
@@ -38,7 +46,28 @@ const OutlinesInput = z.object({
 
 export type OutlineOutcome = Outline | { readonly error: ErrorShape };
 
+/** The partitions, each with the replica count that the caller assumes, and a head for which the witness waits briefly. */
+const StatesInput = z.object({
+  asked: z.array(z.tuple([PartitionId, ReplicaCount, Counter])).max(LIMITS.rangesMax),
+});
+export type StatesRequest = z.output<typeof StatesInput>;
+
+/** What a replica holds of a partition. */
+export interface ReplicaState extends Pick<PartitionSummary, 'head' | 'records' | 'trimmedTo' | 'purgedTo'> {
+  /** 48 bits of the root digest. */
+  readonly root: number;
+}
+
+export interface StatesResponse {
+  /** The store's position at the time of the states. */
+  readonly end: ArrivalCursor;
+  /** Null where the replica is not in sync. */
+  readonly states: readonly (ReplicaState | null)[];
+}
+
 export const readCalls = {
+  /** Returns this replica's states, as a witness for the readers of another (replica/tails/watch.ts). */
+  states: query(StatesInput).returns<StatesResponse>(),
   /** Looks up the current version of each key and, if requested, its record. */
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),

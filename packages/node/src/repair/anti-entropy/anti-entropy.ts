@@ -196,6 +196,20 @@ export class AntiEntropy {
   async compareNow(partition: string, peerId: string): Promise<boolean> {
     if (this.isPaused || this.#queue.holds.onPartition(partition, this.#options.runtime.now()) !== undefined)
       throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
+    return await this.#sessionNow(partition, peerId, {});
+  }
+
+  /** Like compareNow(), but only fetches, for a reader. It counts as a read repair, so a pause does not hold it back. */
+  pullNow(partition: string, peerId: string): Promise<boolean> {
+    const how = { isBrief: true, ignoresReplaced: true, onlyNeedsPull: true, onlyPulls: true };
+    return this.#sessionNow(partition, peerId, how);
+  }
+
+  async #sessionNow(
+    partition: string,
+    peerId: string,
+    how: Parameters<Comparisons['session']>[2],
+  ): Promise<boolean> {
     const { peers, placement } = this.#options;
     const replicas = placement.replicaSet(partition);
     if (peers.view.epoch > 0 && !(replicas.includes(peers.self) && replicas.includes(peerId)))
@@ -208,7 +222,7 @@ export class AntiEntropy {
     });
     this.#sessions.set(stop, partition);
     try {
-      return (await this.#comparisons.session(partition, peerId, {}, counted)).isCaughtUp;
+      return (await this.#comparisons.session(partition, peerId, how, counted)).isCaughtUp;
     } finally {
       this.#sessions.delete(stop);
     }

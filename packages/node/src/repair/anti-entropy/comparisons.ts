@@ -88,7 +88,7 @@ export class Comparisons {
   async session(
     partition: string,
     peerId: string,
-    { isBrief = false, ignoresReplaced = false, onlyNeedsPull = false } = {},
+    { isBrief = false, ignoresReplaced = false, onlyNeedsPull = false, onlyPulls = false } = {},
     replicas = this.with(peerId),
   ): Promise<SessionOutcome> {
     const { metrics, sessionBegins } = this.#options;
@@ -97,12 +97,13 @@ export class Comparisons {
     const report = await runSession(replicas, partition, {
       isBrief,
       ignoresReplaced,
+      onlyPulls,
     }).catch((thrown: unknown) => {
       const mayPull = onlyNeedsPull && toMendlogError(thrown).details.isPeerFull === true;
       if (!(mayPull || needsListing(thrown))) throw thrown;
       return this.#copy(partition, replicas);
     });
-    ended(partition, peerId, report);
+    if (!onlyPulls) ended(partition, peerId, report);
     return report;
   }
 

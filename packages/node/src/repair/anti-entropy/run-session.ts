@@ -3,7 +3,7 @@
  * replicas, and transfers the records it selects.
  */
 
-import { type Listing, MendlogError } from '@mendlog/core';
+import { type Listing, MendlogError, packIndexedRows, unpackIndexedRows } from '@mendlog/core';
 import {
   AntiEntropySession,
   heldRecords,
@@ -76,7 +76,7 @@ export async function runSession(
         const { rows } = await peer.rows.query({ partition, level: step.level, ranges }, { lane: 'bulk' });
         received(rows.length);
         const ours = store.rows(partition, step.level, ranges);
-        step = session.onRows(ours, rows);
+        step = session.onRows(options.onlyPulls ? rowsAlsoIn(ours, rows) : ours, rows);
         report({ missingAtLeast: missingByRows(ours, rows) });
         break;
       }
@@ -123,6 +123,11 @@ export async function runSession(
         };
     }
   }
+}
+
+function rowsAlsoIn(rows: Uint8Array, others: Uint8Array): Uint8Array {
+  const known = unpackIndexedRows(others);
+  return packIndexedRows(new Map([...unpackIndexedRows(rows)].filter(([index]) => known.has(index))));
 }
 
 function listedBytes(listings: readonly Listing[]): number {

@@ -17,6 +17,9 @@ import { TracedWork } from '../../quorum/traced-work.ts';
 import type { DropListener, ReplicaHooks, SerialPartitions, Uses } from '../extension-host.ts';
 import { type NodeRecords, nodeRecords } from '../node-records.ts';
 import { unservedSerialPartitions } from '../serial-partitions.ts';
+import { ChangeFeed } from '../tails/change-feed.ts';
+import { Readers } from '../tails/serve-reader.ts';
+import { TailService } from '../tails/tail-service.ts';
 import type { ClusterParts } from './cluster-parts.ts';
 import type { ReplicationContext } from './config.ts';
 import type { RepairParts } from './repair-parts.ts';
@@ -25,6 +28,8 @@ export interface ServingParts extends Uses<'loadFrames' | 'findLost' | 'entries'
   readonly quorumWrites: QuorumWrites;
   readonly keyReads: KeyReads;
   readonly records: NodeRecords;
+  readonly feed: ChangeFeed;
+  readonly tails: TailService;
   readonly ranges: RangeReads;
   readonly serial: () => SerialPartitions;
   closeTasks(): Promise<unknown>;
@@ -77,7 +82,20 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const serial = (): SerialPartitions => served;
   parts.purger.fenceWithin((partition, counter) => served.removableTo(partition, counter));
   const quorum = { quorumWrites, keyReads, ranges };
-  const records = nodeRecords({ ...parts, ...quorum, serial, appendOnce: (...call) => appendOnce(...call) });
+  const feed = new ChangeFeed(parts);
+  const readers = new Readers({ ...parts, ranges, serial, feed });
+  const tails = new TailService({
+    ...parts,
+    tailsMax: parts.settings.tailsMax,
+    own: { store, readers, feed },
+  });
+  const records = nodeRecords({
+    ...parts,
+    ...quorum,
+    serial,
+    tails,
+    appendOnce: (...call) => appendOnce(...call),
+  });
   const changes = new PartitionChanges({
     ...parts,
     entries,
@@ -89,6 +107,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     for (const listener of dropListeners) await listener(partitions);
   };
   const tasks: Pick<Task, 'close'>[] = [
+    readers.leveller,
     new CatalogSettler({ ...parts, changes }),
     new CatalogCleaner({ ...parts, beforeForgetting }),
   ];
@@ -105,5 +124,5 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   };
   const closeTasks = () => Promise.all(tasks.map((task) => task.close()));
   const frames = { loadFrames: loadFrames.bind(null, storing), findLost: findLost.bind(null, parts) };
-  return { ...quorum, ...frames, entries, changes, records, hooks, serial, closeTasks };
+  return { ...quorum, ...frames, entries, changes, records, feed, tails, hooks, serial, closeTasks };
 }

@@ -32,6 +32,7 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
     return { digests: (await serveRanges(replica, { ask: 'digests', partition, ranges }, check)).digests };
   };
   return {
+    states: (request) => replica.feed.states(request),
     keys({ packed, withRecords, replicas }) {
       pacer.noteCall();
       const isInSyncOn = (partition: string, group: number) =>

@@ -129,8 +129,6 @@ export class Partition implements BlockOwner {
   readonly listedSpans = new Set<number>();
   /** The hash of `appends.retried`. */
   retriedTag: Uint8Array = new Uint8Array(0);
-  /** How often a record was stored again since the store was opened. See StoreIntegrity.rewrites(). */
-  rewrites = 0;
   readonly #kernel: DigestKernel;
 
   constructor(

@@ -4,7 +4,6 @@ import {
   LISTING_ENTRY_BYTES,
   type Listing,
   ORIGIN_LOWEST,
-  type RecordArrivals,
   segmentCounters,
   TAG_BYTES,
   type TombstoneTotals,
@@ -14,7 +13,7 @@ import {
   writeVersion,
 } from '@mendlog/core';
 import { viewOf } from '../../formats/bytes.ts';
-import { arrivalAt, findInBlock, type Located, positionOf, versionOf } from '../blocks/block.ts';
+import { findInBlock, type Located, versionOf } from '../blocks/block.ts';
 import { copyFrame, uninitialized } from '../blocks/frames.ts';
 import { findRecord, frameOf, hashesOf, recordsWithin } from '../indexes/find-records.ts';
 import type { Partition } from '../indexes/partition.ts';
@@ -82,11 +81,6 @@ export function listRange(partition: Partition, range: VersionRange): Listing {
   }
   const { trimmedTo, head } = partition.row;
   return { entries, truncated: next !== undefined, trimmedTo, head };
-}
-
-export function arrivalsWithin(partition: Partition, range: VersionRange): RecordArrivals {
-  const { records, next } = firstRecords(partition, range);
-  return { arrivals: records.map((record) => arrivalAt(positionOf(record))), next };
 }
 
 export function countTombstones(partition: Partition, range: VersionRange): TombstoneTotals {

@@ -21,7 +21,6 @@ import {
   packItems,
   packKeyStates,
   type RangeScan,
-  type RecordArrivals,
   type RecordId,
   type RecordKey,
   type RequiredTokens,
@@ -39,7 +38,7 @@ import {
 } from '@mendlog/core';
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
-import { arrivalAt, cursorAt, positionOf } from '../blocks/block.ts';
+import { arrivalAt, cursorAt } from '../blocks/block.ts';
 import { copyFrame, copyFrames } from '../blocks/frames.ts';
 import { digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../indexes/digest-tree.ts';
 import { findRecord } from '../indexes/find-records.ts';
@@ -51,7 +50,7 @@ import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.ts';
 import { erasersFrom } from './eraser-reads.ts';
 import { ABSENT_KEY, readKey } from './key-reads.ts';
 import { listPutKeys, scanPutKeys } from './key-scans.ts';
-import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.ts';
+import { countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.ts';
 import { rangesWithin, SearchReads } from './search-reads.ts';
 import { readTail } from './tail-reads.ts';
 
@@ -130,17 +129,6 @@ export abstract class StoreReads {
   list(name: string, range: VersionRange): Listing {
     const partition = this.state.partitions.get(name);
     return partition === undefined ? EMPTY_LISTING : listRange(partition, range);
-  }
-
-  arrivalsOf(name: string, range: VersionRange): RecordArrivals {
-    const partition = this.state.partitions.get(name);
-    return partition === undefined ? { arrivals: [], next: undefined } : arrivalsWithin(partition, range);
-  }
-
-  placeOf(name: string, version: Version): ArrivalCursor | undefined {
-    const partition = this.state.partitions.get(name);
-    const record = partition && findRecord(partition, version);
-    return record && cursorAt(this.storeId, positionOf(record));
   }
 
   oldestSegments(name: string, limit: number): Iterable<SegmentTotals> {

@@ -7,7 +7,6 @@ import {
   type CorruptVersions,
   checkCursor,
   type IndexRange,
-  joinedRanges,
   LIMITS,
   MendlogError,
   type TailPage,
@@ -18,7 +17,6 @@ import {
   cursorAt,
   type Located,
   liveRecords,
-  ORDINALS,
   positionOf,
   positionOfCursor,
   versionOf,
@@ -35,6 +33,9 @@ interface Arrival {
   readonly position: number;
 }
 
+/** The blocks of a partition that one page looks at, if they have none of the wanted records. */
+const BLOCKS_MAX = 4096;
+
 export function readTail(state: StoreState, storeId: string, range: TailRange): TailPage {
   const { after, recordsMax, bytesMax } = range;
   checkCursor(storeId, after);
@@ -45,12 +46,11 @@ export function readTail(state: StoreState, storeId: string, range: TailRange): 
       `the cursor is beyond the end of store ${storeId}, which may have been rolled back`,
     );
   // Collect one record more than fits the page, to tell whether this page is the last.
-  let arrivals: Arrival[] = [];
-  for (const window of windowsOf(range, position))
-    if (arrivals.length <= recordsMax)
-      arrivals = arrivals.concat(
-        firstArrivals(state, { ...range, recordsMax: recordsMax + 1 - arrivals.length }, window),
-      );
+  const { arrivals, searchedTo } = firstArrivals(
+    state,
+    { ...range, recordsMax: recordsMax + 1 },
+    position + 1,
+  );
   const intact: Arrival[] = [];
   const corrupt: Arrival[] = [];
   const frames: Uint8Array[] = [];
@@ -68,39 +68,28 @@ export function readTail(state: StoreState, storeId: string, range: TailRange): 
     const { arrival, ordinal } = cursorAt(storeId, own);
     return { partition: partition.row.name, frame: copies[i] as Uint8Array, arrival, ordinal };
   });
-  const atEnd = intact.length + corrupt.length === arrivals.length;
-  const page = {
-    records,
-    atEnd,
-    cursor: cursorAt(
-      storeId,
-      atEnd && range.arrivals === undefined ? Math.max(position, state.row.lastPosition) : position,
-    ),
-  };
+  const isAllRead = intact.length + corrupt.length === arrivals.length;
+  const cursor = cursorAt(
+    storeId,
+    isAllRead ? Math.max(position, searchedTo ?? state.row.lastPosition) : position,
+  );
+  const page = { records, atEnd: isAllRead && searchedTo === undefined, cursor };
   return corrupt.length === 0
     ? page
     : { ...page, unreadable: { [Symbol.iterator]: () => stillHeld(corrupt) } };
 }
 
-/** The ranges of positions to read, ascending. */
-function windowsOf({ arrivals }: TailRange, after: number): IndexRange[] {
-  const all = { from: after + 1, to: Number.MAX_SAFE_INTEGER };
-  if (arrivals === undefined) return [all];
-  const positionsOf = (arrival: number): IndexRange => ({
-    from: arrival * ORDINALS,
-    to: (arrival + 1) * ORDINALS - 1,
-  });
-  return joinedRanges(arrivals, positionsOf).map((window) => overlapOf(all, window));
-}
-
+/** Finds the first records from a position on. `searchedTo` is set if it has stopped at BLOCKS_MAX. */
 function firstArrivals(
   state: StoreState,
-  { partitions, recordsMax }: TailRange,
-  { from, to }: IndexRange,
-): Arrival[] {
+  { partitions, recordsMax, counterMax = Number.MAX_SAFE_INTEGER }: TailRange,
+  from: number,
+): { readonly arrivals: Arrival[]; readonly searchedTo: number | undefined } {
   let found: Arrival[] = [];
-  let horizon = to;
+  let horizon = Number.MAX_SAFE_INTEGER;
+  let searchedTo: number | undefined;
   const keepFirst = (): void => {
+    found = found.filter(({ position }) => position <= horizon);
     found = found.sort((a, b) => a.position - b.position).slice(0, recordsMax);
     horizon = found[recordsMax - 1]?.position ?? horizon;
   };
@@ -108,9 +97,15 @@ function firstArrivals(
     const partition = state.partitions.get(name);
     if (partition === undefined || partition.row.lastPosition < from) continue;
     const before = found.length;
+    let blocks = 0;
     for (const block of blocksAfter(partition, from - 1)) {
+      if (block.id <= horizon && ++blocks > BLOCKS_MAX) searchedTo = horizon = block.id - 1;
       if (block.id > horizon) break;
-      for (const record of liveRecords(block, countersAt(partition, block, { from, to: horizon }))) {
+      const counters = overlapOf(countersAt(partition, block, { from, to: horizon }), {
+        from: 0,
+        to: counterMax,
+      });
+      for (const record of liveRecords(block, counters)) {
         const position = positionOf(record);
         if (position >= from && position <= horizon) found.push({ partition, record, position });
       }
@@ -119,7 +114,7 @@ function firstArrivals(
     if (found.length >= 2 * recordsMax) keepFirst();
   }
   keepFirst();
-  return found;
+  return { arrivals: found, searchedTo };
 }
 
 function* blocksAfter(partition: Partition, position: number): Generator<Readonly<Block>> {

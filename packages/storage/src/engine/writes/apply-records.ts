@@ -205,7 +205,6 @@ class PartitionWrite {
     const holder = held && findRecord(partition, held.version);
     const other = holder && present && compareVersions(holder, present) === 0 ? undefined : present;
     if (present === undefined) this.added++;
-    else partition.rewrites++;
     if (other !== undefined) removeKeys(partition, [other]);
     if (holder?.run.kind === 'append') removeKeys(partition, [holder]);
     // Store before removing, so that overwriting the only record of the open block does not delete that block.

@@ -2,9 +2,8 @@
 
 import { allowsCluster, PARTITION_OPERATIONS, seesPartition } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
-import type { Runtime } from '@mendlog/transport/runtime';
 import type { TokenHandlers } from '../../../protocol/handler-types.ts';
-import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.ts';
+import { forbidden, type Identity } from '../../../protocol/identity.ts';
 import type { RecordService } from '../../../protocol/record-service.ts';
 import { batchHandlers } from '../batches/handlers.ts';
 import type { ClientCalls, ReplicaHandlers, SomeHandlers } from '../handler-table.ts';
@@ -14,7 +13,6 @@ import type { healing } from '../healing/procedures.ts';
 import type { relay } from '../relay/procedures.ts';
 import { authorizedPartitions } from './authorized-partitions.ts';
 import { authorizedVerification } from './authorized-verification.ts';
-import { whileCallerServed } from './end-with-token.ts';
 import { fullName } from './tenant-names.ts';
 
 /**
@@ -24,15 +22,11 @@ import { fullName } from './tenant-names.ts';
 export function replicaForToken(
   identity: Identity,
   handlers: ReplicaHandlers,
-  {
-    runtime,
-    allowed,
-    records,
-  }: { runtime: Runtime; allowed: RecordService; records: ReplicaHandlers['records'] },
+  { allowed, records }: { allowed: RecordService; records: ReplicaHandlers['records'] },
 ): SomeHandlers<ClientCalls, { scope: 'custom' }> {
   return {
-    records: withWatchedTail(identity, records, runtime),
-    relay: authorizedRelay(identity, handlers.relay, runtime),
+    records,
+    relay: authorizedRelay(identity, handlers.relay),
     batches: batchHandlers(allowed),
     healing: { history: authorizedHistory(identity, handlers.healing.history) },
     partitions: authorizedPartitions(identity, handlers.partitions),
@@ -47,17 +41,6 @@ export function replicaForToken(
       },
     },
   };
-}
-
-/** This process follows the replicas with its own credentials, so it has to end the tail of a caller that loses access. */
-export function withWatchedTail<Records extends ReplicaHandlers['records']>(
-  identity: Identity,
-  records: Records,
-  runtime: Runtime,
-): Records {
-  const tail: ReplicaHandlers['records']['tail'] = (input, caller) =>
-    whileCallerServed({ runtime, identity, caller }, (watched) => records.tail(input, watched));
-  return { ...records, tail };
 }
 
 type HistoryHandler = TokenHandlers<typeof healing>['history'];
@@ -98,17 +81,8 @@ type RelayHandlers = TokenHandlers<typeof relay>;
  * Relay handlers for a token. The target node sees only this process's credentials, not the token, so all permission
  * checks happen here.
  */
-function authorizedRelay(identity: Identity, handlers: RelayHandlers, runtime: Runtime): RelayHandlers {
+function authorizedRelay(identity: Identity, handlers: RelayHandlers): RelayHandlers {
   return {
-    tail(query, caller) {
-      expectPartition(identity, 'read', query.partition);
-      const allowed = { ...query, partition: fullName(identity, query.partition) };
-      return whileCallerServed({ runtime, identity, caller }, (watched) => handlers.tail(allowed, watched));
-    },
-    heads({ node, partitions }, caller) {
-      for (const partition of partitions) expectPartition(identity, 'read', partition);
-      return handlers.heads({ node, partitions: partitions.map((name) => fullName(identity, name)) }, caller);
-    },
     partitions: ({ node, ...first }, caller) =>
       authorizedPartitions(identity, { list: (page) => handlers.partitions({ ...page, node }, caller) }).list(
         first,

@@ -14,7 +14,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.ts';
 import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.ts';
 import type { RecordService } from '../../../protocol/record-service.ts';
-import { whileServed } from './end-with-token.ts';
+import { authorizedTails } from './authorized-tails.ts';
 import { fullName } from './tenant-names.ts';
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
@@ -30,7 +30,7 @@ export interface RecordParts {
 
 export function authorizedRecords(
   identity: Identity,
-  { runtime, records: service, appendKeys }: RecordParts,
+  { records: service, appendKeys }: RecordParts,
 ): RecordService {
   const readable = (partition: string) => {
     expectPartition(identity, 'read', partition);
@@ -101,14 +101,8 @@ export function authorizedRecords(
       await service.entries(readable(partition), range, level, caller),
     snapshotPage: async (request, caller) =>
       await service.snapshotPage({ ...request, partition: readable(request.partition) }, caller),
-    async *tail(query, signal) {
-      const allowed = { ...query, partition: readable(query.partition) };
-      const { expectServed = () => {} } = identity;
-      yield* whileServed({ runtime, expectServed, signal }, (ended) => service.tail(allowed, ended));
-    },
     readingOptions: async (partition) => await service.readingOptions(readable(partition)),
-    tailNodes: (partition) => service.tailNodes(readable(partition)),
-    tailEnd: async (query) => await service.tailEnd({ ...query, partition: readable(query.partition) }),
+    tails: authorizedTails(identity, service.tails),
   };
 }
 

@@ -7,8 +7,8 @@ import type { Handlers } from '../../../protocol/handler-types.ts';
 import { groupsOfWrite, packKeyOutcomes, packOutcomes } from '../../../protocol/packed-writes.ts';
 import type { ReadOutcome, RecordService } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
-import { tailItems } from '../../../replica/tails/tail-nodes.ts';
 import { errorShapeOf } from '../error-shape.ts';
+import { subscribed } from '../subscribed.ts';
 import type { batches, IdReads, ReadRecords } from './procedures.ts';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
@@ -79,9 +79,16 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       return { packed: encodeItems(partition, frames), next };
     },
 
-    tail: (query, { signal, paced }) =>
-      paced((from, closed) => tailItems(service, from, closed), query, signal),
-    tailEnd: (query) => service.tailEnd(query),
+    follow: (request, caller) =>
+      subscribed(service.tails, caller, (signal) =>
+        caller.paced((from, closed) => service.tails.follow(from, closed), request, signal),
+      ),
+    // The subscriptions of nodes to each other are no tails.
+    changes: (request, caller) =>
+      caller.identity.isPeer && request.here
+        ? service.tails.changes(request, caller.signal)
+        : subscribed(service.tails, caller, (signal) => service.tails.changes(request, signal)),
+    time: () => service.tails.nowMs(),
   };
 }
 

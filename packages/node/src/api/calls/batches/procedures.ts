@@ -2,7 +2,7 @@
 
 import { type ErrorShape, LIMITS, type Version } from '@mendlog/core';
 import type { SerialOutcome } from '@mendlog/core/extensions';
-import type { TailEnd, TailItem } from '@mendlog/transport/tail';
+import type { ChangesPage, FollowPage } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.ts';
 import { ConditionalWritesInput } from '../../../protocol/conditional-writes.ts';
@@ -10,19 +10,16 @@ import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed
 import type { KeyedResult } from '../../../protocol/record-service.ts';
 import {
   AnyLevel,
-  ArrivalShape,
   BatchWriteInput,
   Bytes,
   Counter,
+  CursorShape,
   KeyedAppendInput,
   PartitionId,
+  PartitionPatterns,
   RangeShape,
   RecordIdText,
-  VersionShape,
 } from '../../../protocol/schemas.ts';
-
-/** The position in the node's arrival order after which to read. Defaults to the start. */
-const after = ArrivalShape.optional();
 
 const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
 const SMALL_READ = { ...READ, takesSlot: false };
@@ -150,27 +147,28 @@ export const batches = {
     READ,
   ).returns<{ readonly packed: Uint8Array; readonly next?: string | undefined }>(),
 
-  /** Streams pages of records as they arrive at this node. */
-  tail: subscription(
+  /** Streams a partition's records from a cursor. */
+  follow: subscription(
     z.object({
       partition: PartitionId,
-      after,
-      fromVersion: VersionShape.optional(),
-      fromTimeMs: z.int().optional(),
-      withProgress: z.boolean().optional(),
+      cursor: CursorShape,
+      consistency: AnyLevel.optional(),
+      here: z.enum(['unless behind', 'even if behind']).optional(),
     }),
     READ,
-  ).returns<TailItem>(),
+  ).returns<FollowPage>(),
 
-  /** Returns the current end of this node's arrival order. */
-  tailEnd: query(
+  /** Streams the names of the partitions that change. */
+  changes: subscription(
     z.object({
-      partition: PartitionId,
-      after,
-      fingerprints: z.array(z.int()).max(LIMITS.rangesMax).optional(),
-      withNext: z.boolean().optional(),
-      versions: Bytes.optional(),
+      patterns: PartitionPatterns,
+      sinceMs: Counter.optional(),
+      everyMs: z.int().min(10).max(10_000).optional(),
+      here: z.boolean().optional(),
     }),
-    SMALL_READ,
-  ).returns<TailEnd>(),
+    READ,
+  ).returns<ChangesPage>(),
+
+  /** Returns the time that this process would give a write now. */
+  time: query(z.object({}), SMALL_READ).returns<number>(),
 };

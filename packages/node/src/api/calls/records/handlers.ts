@@ -23,12 +23,12 @@ import {
 } from '@mendlog/core/extensions';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Scan, TailNode } from '@mendlog/transport/tail';
 import type { Handlers } from '../../../protocol/handler-types.ts';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import type { GroupWriter } from '../../../quorum/group-writer.ts';
 import { type CoalescingKey, coalescingRequests } from '../../../quorum/request-coalescer.ts';
+import { subscribed } from '../subscribed.ts';
 import { type RecordJson, recordJson, valueBytes } from './message.ts';
 import type { AtomicWriteJson, records } from './procedures.ts';
 import { parseCursor, snapshotPageJson } from './snapshot-cursors.ts';
@@ -215,21 +215,10 @@ export function recordHandlers(
       return { partitionId, records: page.frames.map(recordJson), next };
     },
 
-    tail(input, { signal, paced }) {
-      const nodes = service.tailNodes(input.partitionId);
-      const all = nodes.all.map(
-        (node): TailNode => ({
-          ...node,
-          pages: (query, lost) => paced((from, closed = lost) => node.pages(from, closed), query, lost),
-        }),
-      );
-      const scan: Scan = (range) => {
-        signal?.throwIfAborted();
-        return service.scan(input.partitionId, range, 'QUORUM');
-      };
-      const readingOptions = () => service.readingOptions(input.partitionId);
-      return tailEvents({ nodes: { ...nodes, all }, scan, readingOptions }, input, signal);
-    },
+    tail: (input, caller) =>
+      subscribed(service.tails, caller, (signal) =>
+        tailEvents(service, input, { paced: caller.paced, signal }),
+      ),
   };
 }
 

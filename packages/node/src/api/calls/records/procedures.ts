@@ -9,7 +9,9 @@ import {
   Level,
   PageLimit,
   PartitionId,
+  PartitionPatterns,
   RecordIdText,
+  RulePattern,
   VersionText,
   WriteLevel,
 } from '../../../protocol/schemas.ts';
@@ -362,17 +364,24 @@ export const records = {
   }),
 
   tail: subscription(takeTailEvent)({
-    summary: 'Follow a partition',
+    summary: 'Follow a partition, or all that match some patterns',
     needs: 'read',
     route: 'local',
     scope: 'custom',
     input: z.strictObject({
-      partitionId: PartitionId,
+      /** A partition, a `prefix*` pattern, or a list of both. */
+      partitionId: z.union([RulePattern, PartitionId, PartitionPatterns.refine(({ length }) => length > 0)], {
+        error: 'expected a partition name, a prefix followed by *, or a list of those',
+      }),
       /**
-       * Where the tail starts: `start`, `end` (or `now`), or a time, which delivers the records that were written then
-       * or later.
+       * Where the tail starts: `start`, `end` (or `now`), after a version or a record's `cursor`, or at a time, which
+       * delivers the records that were written then or later.
        */
-      from: Position.transform((from) => (from === 'end' ? 'now' : from)).default('now'),
+      from: z
+        .union([z.string().regex(/^\d+[-.](?=.*[a-zA-Z]|\d{13}$)[\w.-]{13,2000}$/), Position], {
+          error: 'expected start, end, now, a cursor, a version, or a time such as 2026-11-24T12:00:00Z',
+        })
+        .default('end'),
       /** Delivers only the records that match this filter, each with its `eventTimeMs`. */
       query: z.string().optional(),
       /** Resumes after this event. It overrides `from`. */

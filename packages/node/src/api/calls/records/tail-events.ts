@@ -1,4 +1,4 @@
-/** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
+/** The JSON tail subscription. The process follows the partitions as a client would, on the subscriber's behalf. */
 
 import { MendlogError, packItems } from '@mendlog/core';
 import {
@@ -8,25 +8,35 @@ import {
   parsePipeline,
   planQuery,
   type QueryRow,
-  type ReadingOptions,
 } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { uidOf } from '@mendlog/transport/record-uid';
 import {
+  AT_END,
+  AT_START,
+  atTime,
+  type Cursor,
+  cursorFormatter,
   type LostRecord,
-  type Scan,
-  startAtTime,
-  Tail,
-  type TailCursor,
+  nameOfPatterns,
+  parseCursor,
+  patternPages,
+  type TailBeginning,
+  type TailedFrame,
   type TailGap,
-  type TailNodes,
+  type TailSource,
   type TailStart,
+  tailPages,
 } from '@mendlog/transport/tail';
+import type { RecordService } from '../../../protocol/record-service.ts';
+import type { TailPacing } from '../../../protocol/request-caller.ts';
 import { type RecordJson, recordJson } from './message.ts';
 
 interface TailRecord extends RecordJson {
   /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */
   readonly uid: string;
+  /** Pass it as `from` to resume after this record. */
+  readonly cursor: string;
   /** The time that the record states, or else its arrival time. Present only if the tail has a query. */
   readonly eventTimeMs?: number;
   readonly eventTimeNanos?: number | undefined;
@@ -36,121 +46,142 @@ interface TailRecord extends RecordJson {
 export type TailRow = TailRecord & { readonly row: QueryRow | undefined };
 
 export interface TailEvent {
-  /** The records, in arrival order. May be empty, as in the first event, which signals that the tail has begun. */
+  /** The partition of the records. Absent in the first event of a tail over patterns. */
+  readonly partitionId?: string | undefined;
+  /** The records, in order. May be empty, as in the first event, which signals that the tail has begun. */
   readonly records: TailRecord[];
   /** Counters whose records were trimmed or purged before they were delivered. */
   readonly gaps: TailGap[];
   /** Records of which no replica has an intact copy. Absent if there are none. */
   readonly lost?: LostRecord[];
+  /** In the first event of one partition: its highest counter, and the counter up to which it was trimmed. */
+  readonly beginning?: TailBeginning;
 }
 
 /** Moves the contents of an event to a new one. */
-export function takeTailEvent({ records, gaps, lost }: TailEvent): TailEvent {
-  return { records: records.splice(0), gaps: gaps.splice(0), ...(lost && { lost: lost.splice(0) }) };
+export function takeTailEvent(event: TailEvent): TailEvent {
+  const { records, gaps, lost } = event;
+  return {
+    ...event,
+    records: records.splice(0),
+    gaps: gaps.splice(0),
+    ...(lost && { lost: lost.splice(0) }),
+  };
 }
 
 export interface TailRequest {
-  readonly partitionId: string;
-  readonly from: 'now' | 'start' | number;
+  readonly partitionId: string | readonly string[];
+  readonly from: string | number;
   readonly query?: string | undefined;
   readonly lastEventId?: string | null | undefined;
   /** Lets the query have pipes that work on single records, and ages, and adds each record's row. */
   readonly wantsRows?: boolean;
 }
 
-interface TailSources {
-  readonly nodes: TailNodes;
-  readonly scan: Scan;
-  readonly readingOptions: () => Promise<ReadingOptions>;
-}
+type Selector = (
+  partition: string,
+  records: readonly TailedFrame[],
+  cursorOf: CursorOf,
+) => TailRecord[] | Promise<TailRecord[]>;
+type CursorOf = (record: TailedFrame) => string;
 
-/**
- * Follows a partition and yields its events. Each event's `id` is an encoded cursor from which to resume. A tail from
- * the start has no cursor until a replica has responded, and uses the ID `start` until then.
- */
+/** Follows partitions and yields their events. Each event's `id` is a cursor from which to resume. */
 export async function* tailEvents(
-  sources: TailSources,
+  service: RecordService,
   request: TailRequest,
-  signal: AbortSignal | undefined,
+  { paced, signal }: { readonly paced: TailPacing; readonly signal: AbortSignal },
 ): AsyncGenerator<{ readonly id: string; readonly data: TailEvent }, void, undefined> {
-  const { nodes, scan } = sources;
-  const recordsOf = selectorOf(request, sources);
-  const gaps: TailGap[] = [];
-  const lost: LostRecord[] = [];
-  const onGap = (gap: TailGap): void => void gaps.push(gap);
-  const tail = new Tail(request.partitionId, nodes, {
-    ...(await startOf(request, scan)),
+  const { tails } = service;
+  const { partitionId } = request;
+  const isOne = typeof partitionId === 'string' && !partitionId.endsWith('*');
+  const name = isOne ? partitionId : nameOfPatterns([partitionId].flat());
+  const start = startOf(name, request, isOne ? AT_END : atTime(Math.floor(tails.nowMs())));
+  const [recordsOf, textOf] = [selectorOf(request, service), cursorFormatter(name, start.sinceMs)];
+  const source: TailSource = {
+    runtime: tails.runtime,
+    follow: (first, ended) => paced((from, closed) => tails.follow(from, closed), first, ended),
+    changes: (...args) => tails.changes(...args),
+  };
+  const [gaps, lost]: [TailGap[], LostRecord[]] = [[], []];
+  let first: Pick<TailEvent, 'beginning'> | undefined;
+  const settings = {
+    ...start,
     signal,
-    onGap,
-    onLost: (record) => lost.push(record),
-  });
-  let sentId: string | undefined;
-  for await (const page of tail.pages()) {
-    const records = await recordsOf(Array.from(page, ({ frame }) => frame));
-    const needsCursor = sentId === 'start' && tail.cursor !== undefined;
-    if (sentId === undefined || needsCursor || records.length + gaps.length + lost.length > 0) {
-      sentId = idOf(tail.cursor);
-      yield {
-        id: sentId,
-        data: { records, gaps: gaps.splice(0), ...(lost.length > 0 && { lost: lost.splice(0) }) },
-      };
+    onBegin(beginning?: TailBeginning) {
+      first = beginning ? { beginning } : {};
+    },
+    onGap: (gap: TailGap) => void gaps.push(gap),
+    onLost: (record: LostRecord) => void lost.push(record),
+  };
+  const pages = isOne
+    ? tailPages(source, name, settings)
+    : patternPages(source, [partitionId].flat(), settings);
+  for await (const page of pages) {
+    const partition = 'partition' in page ? page.partition : name;
+    const cursorOf: CursorOf = ({ cursor }) => textOf(isOne ? cursor : page.cursor);
+    const records = page.records.length === 0 ? [] : await recordsOf(partition ?? '', page.records, cursorOf);
+    // The generators upstream retain the page.
+    page.records.length = 0;
+    if (first !== undefined || records.length + gaps.length + lost.length > 0) {
+      const missed = { gaps: gaps.splice(0), ...(lost.length > 0 && { lost: lost.splice(0) }) };
+      const data = { partitionId: partition, records, ...missed, ...first };
+      first = undefined;
+      yield { id: textOf(page.cursor), data };
     }
     // Yield to the event loop, because a backlog on this node is read without any asynchronous I/O.
-    await nodes.runtime.nextIteration();
+    await tails.runtime.nextIteration();
   }
 }
 
-async function startOf({ from, lastEventId }: TailRequest, scan: Scan): Promise<TailStart> {
-  const position = lastEventId ? positionOf(lastEventId) : undefined;
-  if (typeof from !== 'number') return { from: position ?? from };
-  // A cursor includes the start time, but the ID `start` does not, so that ID resumes from the requested time.
-  return position === undefined || position === 'start' ? await startAtTime(from, scan) : { from: position };
+function startOf(name: string, { from, lastEventId }: TailRequest, end: Cursor): TailStart {
+  // Before its first record, a tail of an earlier release had the ID `start`.
+  if (lastEventId && lastEventId !== 'start') return startAfterEvent(name, lastEventId);
+  if (typeof from === 'number') return { from: atTime(from), sinceMs: from };
+  if (from === 'start' || lastEventId) return { from: AT_START };
+  return from === 'end' || from === 'now' ? { from: end } : parseCursor(name, from);
+}
+
+/** The IDs of earlier releases are cursor objects, in base64url. */
+function startAfterEvent(name: string, id: string): TailStart {
+  try {
+    return parseCursor(name, id.includes('.') ? id : JSON.parse(Buffer.from(id, 'base64url').toString()));
+  } catch {
+    throw new MendlogError('BAD_REQUEST', 'lastEventId is not the id of an event of this subscription');
+  }
 }
 
 /**
  * Returns a function that converts frames to JSON records, keeping only those that match the query, if there is one.
  * Throws BAD_REQUEST for an invalid query.
  */
-function selectorOf(
-  { partitionId, query, wantsRows }: TailRequest,
-  { nodes, readingOptions }: TailSources,
-): (frames: readonly Uint8Array[]) => TailRecord[] | Promise<TailRecord[]> {
-  if (query === undefined) return (frames) => frames.map(tailRecordOf);
+function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): Selector {
+  const { runtime } = service.tails;
+  if (query === undefined) return (_, records, cursorOf) => records.map((one) => tailRecordOf(one, cursorOf));
   const isAged = hasAges(wantsRows ? parsePipeline(query) : { filter: parseFilter(query), pipes: [] });
   if (isAged && !wantsRows)
     throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
-  const compiled = () => loadMatcher().compilePlan(planQuery(query, { nowMs: nodes.runtime.wallMs() }));
+  const compiled = () => loadMatcher().compilePlan(planQuery(query, { nowMs: runtime.wallMs() }));
   const first = compiled();
-  const readingOf = cachedReadings(() => nodes.runtime.now(), readingOptions);
-  return async (frames) => {
-    const reading = await readingOf(partitionId);
-    const plan = isAged ? compiled() : first;
-    const { positions, timesMs, nanos } = plan.on(partitionId, reading).match(packItems(partitionId, frames));
+  const readingOf = cachedReadings(
+    () => runtime.now(),
+    (partition) => service.readingOptions(partition),
+  );
+  return async (partition, records, cursorOf) => {
+    const reading = await readingOf(partition);
+    const [plan, frames] = [isAged ? compiled() : first, records.map(({ frame }) => frame)];
+    const { positions, timesMs, nanos } = plan.on(partition, reading).match(packItems(partition, frames));
     return Array.from(positions, (position, i) => ({
-      ...tailRecordOf(frames[position] as Uint8Array),
+      ...tailRecordOf(records[position] as TailedFrame, cursorOf),
       eventTimeMs: timesMs[i] as number,
       ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
       ...(wantsRows && {
-        row: plan.rows(packItems(partitionId, [frames[position] as Uint8Array]), reading).rows[0],
+        row: plan.rows(packItems(partition, [frames[position] as Uint8Array]), reading).rows[0],
       }),
     }));
   };
 }
 
-function tailRecordOf(frame: Uint8Array): TailRecord {
-  const record = recordJson(frame);
-  return { ...record, uid: uidOf(frame, record.version) };
-}
-
-/** Encodes a cursor as an event ID, in base64url because the ID travels in an HTTP header and a URL. */
-function idOf(cursor: TailCursor | undefined): string {
-  return cursor === undefined ? 'start' : Buffer.from(JSON.stringify(cursor)).toString('base64url');
-}
-
-function positionOf(id: string): TailCursor | 'start' {
-  try {
-    return id === 'start' ? id : JSON.parse(Buffer.from(id, 'base64url').toString());
-  } catch {
-    throw new MendlogError('BAD_REQUEST', 'lastEventId is not the id of an event of this subscription');
-  }
+function tailRecordOf(tailed: TailedFrame, cursorOf: CursorOf): TailRecord {
+  const record = recordJson(tailed.frame);
+  return { ...record, uid: uidOf(tailed.frame, record.version), cursor: cursorOf(tailed) };
 }

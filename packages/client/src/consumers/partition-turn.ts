@@ -1,0 +1,158 @@
+/**
+ * A turn: the period in which a worker consumes one partition of a pattern. It ends when it has caught up, and otherwise
+ * only if other partitions wait for its slot.
+ */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { LinkedAbort } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { ActiveConsumer } from './consume.ts';
+import type { ConsumeSettings } from './consume-options.ts';
+import type { BatchDelivery } from './deliver-and-retry-batches.ts';
+import { expectTransient, HeldLease, type LeaseOutage, type Progress, type Term } from './held-lease.ts';
+
+type Delivery = Pick<BatchDelivery<never>, 'deliver' | 'onIdle' | 'busySinceMs' | 'retryAtMs'>;
+
+export interface TurnCommit extends Partial<Progress> {
+  readonly partition: string;
+  readonly generation: string;
+  /** Ends the turn. The partition gets none for this long. */
+  readonly restMs?: number | undefined;
+}
+
+/** The part of ConsumerGroup that its turns use. */
+export interface TurnHost {
+  readonly pool: NodePool;
+  readonly outage: LeaseOutage;
+  readonly signal: AbortSignal;
+  /** Resolves to whether the worker still holds the partition. */
+  commit(commit: TurnCommit): Promise<boolean>;
+  /** Called when a turn may be able to end. */
+  review(): void;
+}
+
+/**
+ * How long a turn may last while other partitions wait, by its stage. A turn that has handled nothing yet gets longest,
+ * because it may be waiting for a failover.
+ */
+const TURN_MS = { starting: 30_000, working: 10_000, 'caught up': 0 };
+/** How often the marks of a running handler are committed. */
+const MARKS_MS = 900;
+/** After this long, a handler that is still running is reported as hung. */
+const HUNG_MS = 60_000;
+
+export class PartitionTurn extends HeldLease {
+  readonly #host: TurnHost;
+  readonly #settings: ConsumeSettings;
+  readonly #delivery: Delivery;
+  readonly #ended: LinkedAbort;
+  readonly #beganMs: number;
+  #stage: keyof typeof TURN_MS = 'starting';
+  #committedMs: number;
+  #isReleased = false;
+  #isLost = false;
+  #reportedBusySinceMs: number | undefined;
+  #onPoll = (): void => {};
+
+  constructor(host: TurnHost, settings: ConsumeSettings, delivery: Delivery) {
+    super(host.pool, host.outage);
+    this.#host = host;
+    this.#settings = settings;
+    this.#delivery = delivery;
+    this.#ended = new LinkedAbort(host.signal);
+    this.#beganMs = host.pool.runtime.now();
+    this.#committedMs = this.#beganMs;
+    delivery.onIdle = () => {
+      if (this.#stage === 'starting') this.#stage = 'working';
+      host.review();
+    };
+  }
+
+  get isEnding(): boolean {
+    return this.#ended.signal.aborted;
+  }
+
+  /** Whether the dispatcher may take the worker to hold the partition. */
+  get isHeld(): boolean {
+    return !this.#isReleased;
+  }
+
+  /** Whether the turn has had its share, and can end without repeating work. */
+  canYield(nowMs: number): boolean {
+    if (this.isEnding || this.#delivery.busySinceMs !== undefined) return false;
+    return this.#delivery.retryAtMs > nowMs || nowMs - this.#beganMs >= TURN_MS[this.#stage];
+  }
+
+  end(): void {
+    this.#ended.abort();
+  }
+
+  /** Takes what the dispatcher says of the partition: how far it was dropped, or null if the worker has lost it. */
+  polled(droppedTo: number | null): void {
+    if (droppedTo === null) this.#isLost = true;
+    else this.droppedTo = Math.max(this.droppedTo, droppedTo);
+    this.#onPoll();
+    const nowMs = this.pool.runtime.now();
+    const { busySinceMs = nowMs } = this.#delivery;
+    const { partition, handlerTimeoutMs, onError } = this.#settings;
+    if (nowMs - busySinceMs < HUNG_MS || busySinceMs === this.#reportedBusySinceMs || handlerTimeoutMs)
+      return;
+    this.#reportedBusySinceMs = busySinceMs;
+    const why = `the handler has made no progress in ${partition} for a minute, and holds up that partition`;
+    onError(new MendlogError('REQUEST_TIMEOUT', why));
+  }
+
+  /** Consumes until the turn ends. Rejects with an error that ends the whole consumer. */
+  async run(term: Term): Promise<void> {
+    using ended = this.#ended;
+    const onCaughtUp = (): void => {
+      this.#stage = 'caught up';
+      if (this.#isReleased) this.end();
+      else this.#host.review();
+    };
+    const settings = { ...this.#settings, signal: ended.signal, onCaughtUp };
+    const active = new ActiveConsumer(
+      { pool: this.pool, settings, lease: this, delivery: this.#delivery },
+      term,
+    );
+    await active.run().catch((thrown: unknown) => {
+      if (active.hasFailed || this.#host.signal.aborted) throw thrown;
+      // Only the release failed. Yielding to another partition does not depend on its commit, so report it and continue.
+      expectTransient(this.pool, thrown);
+      const { code, message } = toMendlogError(thrown);
+      const problem = `the last batch of ${settings.partition} may be delivered again: ${message}`;
+      settings.onError(new MendlogError(code, problem, { cause: thrown }));
+    });
+  }
+
+  keep(_: Term, isDue: () => boolean, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const done = (): void => {
+        signal.removeEventListener('abort', done);
+        resolve();
+      };
+      signal.addEventListener('abort', done);
+      if (signal.aborted) done();
+      this.#onPoll = () => {
+        if (this.#isLost || (this.pool.runtime.now() - this.#committedMs >= MARKS_MS && isDue())) done();
+      };
+    });
+  }
+
+  protected async commit(
+    { generation }: Term,
+    progress: Progress | undefined,
+    releases: boolean,
+  ): Promise<boolean> {
+    if (this.#isReleased) return false;
+    const { partition, batchWaitMs } = this.#settings;
+    const nowMs = this.pool.runtime.now();
+    // With `batchWaitMs`, a turn that has caught up goes on collecting records until its slot is needed.
+    const isLast = releases || (progress?.isCaughtUp === true && batchWaitMs === 0);
+    const collectMs = this.#stage === 'caught up' ? Math.min(batchWaitMs, TURN_MS.working) : 0;
+    const restMs = isLast ? Math.max(collectMs, this.#delivery.retryAtMs - nowMs) : undefined;
+    this.#committedMs = nowMs;
+    const isHeld = await this.#host.commit({ partition, generation, ...progress, restMs });
+    this.#isReleased = isLast;
+    return isHeld && !this.#isLost;
+  }
+}

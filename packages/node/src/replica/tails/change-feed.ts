@@ -1,0 +1,134 @@
+/** Tells peers and readers about the partitions of this replica: their state now, and which of them change. */
+import { chunksOf, LIMITS, type Store } from '@mendlog/core';
+import { covers } from '@mendlog/core/cluster';
+import { isInternalPartition } from '@mendlog/core/extensions';
+import { low48 } from '@mendlog/storage/formats';
+import type { Change, ChangesPage, ChangesRequest } from '@mendlog/transport/tail';
+import type { CommonParts } from '../../peers/common-parts.ts';
+import type { ReplicaState, StatesRequest, StatesResponse } from '../../protocol/peer-calls/read-calls.ts';
+
+interface FeedParts extends CommonParts<'runtime' | 'store'> {
+  readonly recovery: { isInSyncHere(partition: string, replicas?: number): boolean };
+}
+
+type Listener = (partitions: ReadonlySet<string>) => void;
+
+/** How long a witness waits for a write that the asking replica has already stored. */
+const REACH_MS = 20;
+const EVERY_MS = 10;
+const EMPTY: ReplicaState = { head: 0, root: 0, records: 0, trimmedTo: 0, purgedTo: 0 };
+
+export function stateOf(store: Store, partition: string): ReplicaState {
+  const summary = store.summary(partition);
+  if (summary === undefined) return EMPTY;
+  const { head, root, records, trimmedTo, purgedTo } = summary;
+  return { head, root: low48(root, 0), records, trimmedTo, purgedTo };
+}
+
+/** The `state` of a Change. */
+export function stateText({ head, root }: ReplicaState): string {
+  return `${head}.${root.toString(36)}`;
+}
+
+export class ChangeFeed {
+  readonly #parts: FeedParts;
+  readonly #listeners = new Set<Listener>();
+  #unlisten: (() => void) | undefined;
+
+  constructor(parts: FeedParts) {
+    this.#parts = parts;
+  }
+
+  /** Calls back after each commit that adds records. All listeners share one of the store's. */
+  listen(listener: Listener): Disposable {
+    this.#unlisten ??= this.#parts.store.onArrival(({ partitions }) => {
+      for (const one of this.#listeners) one(partitions);
+    });
+    this.#listeners.add(listener);
+    return {
+      [Symbol.dispose]: () => {
+        if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
+        this.#unlisten?.();
+        this.#unlisten = undefined;
+      },
+    };
+  }
+
+  /** Answers as a witness, once this replica has reached the asked heads or has waited for that. */
+  async states({ asked }: StatesRequest): Promise<StatesResponse> {
+    const { runtime, store, recovery } = this.#parts;
+    const waiting = asked.filter(([partition, , head]) => store.head(partition) < head);
+    if (waiting.length > 0) {
+      const reached = Promise.withResolvers<void>();
+      using _listening = this.listen(() => {
+        for (let last = waiting.at(-1); last && store.head(last[0]) >= last[2]; last = waiting.at(-1))
+          waiting.pop();
+        if (waiting.length === 0) reached.resolve();
+      });
+      const timer = runtime.setTimeout(reached.resolve, REACH_MS);
+      await reached.promise;
+      runtime.clearTimeout(timer);
+    }
+    return {
+      end: store.arrivalEnd(),
+      states: asked.map(([partition, replicas]) =>
+        // @mutation witness-recovering
+        recovery.isInSyncHere(partition, replicas) ? stateOf(store, partition) : null,
+      ),
+    };
+  }
+
+  /** Yields the changed partitions. One that changes again before the subscriber has taken it is reported once. */
+  async *changes(request: ChangesRequest, signal: AbortSignal | undefined): AsyncGenerator<ChangesPage> {
+    const { runtime, store } = this.#parts;
+    const { patterns, sinceMs, everyMs = EVERY_MS } = request;
+    const isWanted = (name: string): boolean =>
+      patterns.some((pattern) => covers(pattern, name)) && !isInternalPartition(name);
+    const changed = new Set<string>();
+    let wake = (): void => {};
+    // Listen first, so that a partition is either listed or heard of.
+    using _listening = this.listen((partitions) => {
+      for (const name of partitions) if (isWanted(name)) changed.add(name);
+      if (changed.size > 0) wake();
+    });
+    const onAbort = (): void => wake();
+    signal?.addEventListener('abort', onAbort);
+    try {
+      // @mutation emptied-partitions-unlisted
+      const listed = sinceMs === undefined ? [] : store.partitions().filter(({ head }) => head > 0);
+      for (const chunk of chunksOf(listed, LIMITS.rangesMax)) {
+        const names = chunk.map(({ partition }) => partition).filter(isWanted);
+        yield { changes: this.#changesOf(names.filter((name) => this.#hasRecordsSince(name, sinceMs))) };
+        await runtime.nextIteration();
+      }
+      while (signal?.aborted !== true) {
+        const chunks = [...chunksOf([...changed], LIMITS.rangesMax)];
+        changed.clear();
+        const completeMs = runtime.wallMs();
+        for (const names of chunks.slice(0, -1)) yield { changes: this.#changesOf(names) };
+        yield { changes: this.#changesOf(chunks.at(-1) ?? []), completeMs };
+        await runtime.pause(everyMs, signal);
+        if (changed.size > 0 || signal?.aborted) continue;
+        await new Promise<void>((resolve) => {
+          wake = resolve;
+        });
+      }
+    } finally {
+      signal?.removeEventListener('abort', onAbort);
+    }
+  }
+
+  #hasRecordsSince(partition: string, fromMs = 0): boolean {
+    const time = { fromMs, toMs: Number.MAX_SAFE_INTEGER };
+    return (
+      fromMs === 0 || this.#parts.store.timeRanges(partition, time, { from: 0, limit: 1 }).ranges.length > 0
+    );
+  }
+
+  #changesOf(partitions: readonly string[]): Change[] {
+    return partitions.map((partition) => {
+      const own = stateOf(this.#parts.store, partition);
+      return { partition, head: own.head, trimmedTo: own.trimmedTo, state: stateText(own) };
+    });
+  }
+}

@@ -1,0 +1,58 @@
+/** Merges the changes that all nodes report. A record that a majority holds is thus reported although a node fails. */
+import { MendlogError } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
+import { type ChangesPage, Funnel } from '@mendlog/transport/tail';
+import { tasksOf } from '@mendlog/transport/tasks';
+import type { CommonParts } from '../../peers/common-parts.ts';
+
+const FOLLOW_MS = 500;
+
+/**
+ * Yields the pages of every live node, from `open`. A node that returns lists its partitions again. No page is complete
+ * while so many nodes are missing that an acknowledged record might go unreported. Throws UNAVAILABLE without a majority.
+ */
+export async function* clusterChanges(
+  { runtime, peers, placement }: CommonParts<'runtime' | 'peers' | 'placement'>,
+  open: (node: string, signal: AbortSignal) => AsyncIterable<ChangesPage>,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ChangesPage, never, undefined> {
+  using funnel = new Funnel<ChangesPage>(signal);
+  /** Whether each followed node has listed its partitions. */
+  const followed = new Map<string, boolean>();
+  const needed = (): number => {
+    const { length } = peers.nodeIds;
+    return length - majorityOf(Math.min(length, placement.replicationFactor)) + 1;
+  };
+  const isComplete = (): boolean =>
+    [...followed.values()].filter(Boolean).length >= needed() &&
+    [...followed].every(([node, hasListed]) => hasListed || !peers.canStore(node));
+
+  async function follow(node: string): Promise<void> {
+    followed.set(node, false);
+    try {
+      for await (const { changes, completeMs } of open(node, funnel.signal)) {
+        if (completeMs !== undefined) followed.set(node, true);
+        await funnel.offer(completeMs !== undefined && isComplete() ? { changes, completeMs } : { changes });
+      }
+    } catch {
+      // The other replicas report the same records, and this node is followed again when it responds.
+    }
+    followed.delete(node);
+    if (isComplete()) await funnel.offer({ changes: [], completeMs: runtime.wallMs() });
+  }
+
+  function followAll(): void {
+    const alive = peers.nodeIds.filter((node) => peers.isAlive(node));
+    if (alive.length < Math.min(needed(), majorityOf(peers.nodeIds.length)))
+      funnel.fail(new MendlogError('UNAVAILABLE', `${peers.self} cannot reach a majority of the nodes`));
+    else for (const node of alive) if (!followed.has(node)) follow(node).catch(funnel.fail);
+  }
+
+  const task = tasksOf(runtime).every('cluster-changes', FOLLOW_MS, followAll).withoutBackoff().unref();
+  try {
+    followAll();
+    return yield* funnel.items();
+  } finally {
+    task.stop();
+  }
+}

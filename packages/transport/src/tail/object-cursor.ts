@@ -1,0 +1,48 @@
+/**
+ * Reads the cursors that applications, consumers and backups stored up to ff76e69. Such an object has a position in each
+ * store, up to which everything was delivered, whatever its version.
+ */
+import type { ArrivalCursor } from '@mendlog/core';
+import { type Cursor, placeAt } from './cursor.ts';
+
+interface ObjectCursor extends ArrivalCursor {
+  readonly partition?: string;
+  readonly others: readonly ArrivalCursor[];
+  /** The records up to this counter and up to `lowWaterMs` were delivered. */
+  readonly lowWater: number;
+  readonly lowWaterMs?: number;
+  /** The counter up to which nothing was missed. The first releases lack it and the watermarks. */
+  readonly seenTo?: number;
+  readonly trimmedTo?: number;
+  readonly purgedTo?: number;
+  readonly sinceMs?: number;
+}
+
+/** Converts a cursor object. Returns undefined if it is none, or belongs to another partition. */
+export function fromObjectCursor(
+  name: string,
+  given: unknown,
+): { readonly from: Cursor; readonly sinceMs: number | undefined } | undefined {
+  const old = (given ?? {}) as ObjectCursor;
+  const { partition = name, others, lowWater, lowWaterMs = 0, seenTo = lowWater, sinceMs } = old;
+  const { trimmedTo, purgedTo } = old;
+  const numbers = [lowWater, lowWaterMs, seenTo, trimmedTo ?? 0, purgedTo ?? 0, sinceMs ?? 0];
+  if (partition !== name || !numbers.every(isCount) || !Array.isArray(others)) return undefined;
+  if (![old, ...others].every(isPosition)) return undefined;
+  const places = [placeAt(old), ...others.map((other) => ({ ...placeAt(other), isBehind: true }))];
+  return { from: { counter: seenTo, places, timeMs: lowWaterMs, trimmedTo, purgedTo }, sinceMs };
+}
+
+/** Returns a consumer's stored cursor in today's form. */
+export function storedCursor(stored: Cursor | undefined): Cursor | undefined {
+  if (stored === undefined || stored.places !== undefined) return stored;
+  return fromObjectCursor('', { ...stored, partition: '' })?.from;
+}
+
+function isPosition(position: Partial<ArrivalCursor> | null): boolean {
+  return typeof position?.storeId === 'string' && isCount(position.arrival) && isCount(position.ordinal);
+}
+
+function isCount(value: number | undefined): boolean {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}

@@ -1,0 +1,141 @@
+/**
+ * Follows all partitions that match some patterns. The nodes report which have changed, and each of those is read until
+ * it has caught up. The partitions' cursors are only in memory, so another process resumes by time.
+ */
+import { MendlogError } from '@mendlog/core';
+import { AT_END, atTime, type Cursor } from './cursor.ts';
+import { Funnel } from './funnel.ts';
+import { Outage } from './outage.ts';
+import { type TailedFrame, type TailSettings, tailPages } from './tail.ts';
+import { type Change, mergeChanges, type TailSource } from './tail-messages.ts';
+
+/** `from` must be a time, at which each partition begins. */
+export interface PatternTailSettings extends Omit<TailSettings, 'isWanted' | 'onBegin'> {
+  /** Called once the nodes report their changes. */
+  readonly onBegin?: (() => void) | undefined;
+}
+
+export interface PatternPage {
+  /** Undefined for the empty page that shows the beginning. */
+  readonly partition: string | undefined;
+  readonly records: TailedFrame[];
+  /** Resumes before this page, and repeats the records of some seconds. */
+  readonly cursor: Cursor;
+}
+
+/** A partition that has changed, with the time from which it may have undelivered records. */
+interface Due extends Change {
+  readonly sinceMs: number;
+}
+
+const CONCURRENCY = 16;
+/** How much older than its report a record may be: a write's timeout, and the time to notice a dead node. */
+const SLACK_MS = 10_000;
+
+/** Yields pages until the signal aborts, and then throws its reason. */
+export async function* patternPages(
+  source: TailSource,
+  patterns: readonly string[],
+  settings: PatternTailSettings,
+): AsyncGenerator<PatternPage, never, undefined> {
+  using funnel = new Funnel<PatternPage>(settings.signal);
+  new PatternTail(source, { ...settings, signal: funnel.signal }, funnel).follow(patterns).catch(funnel.fail);
+  return yield* funnel.items();
+}
+
+/** Returns the name that the cursors of a tail over these patterns are checked against. */
+export function nameOfPatterns(patterns: readonly string[]): string {
+  return `[${patterns.toSorted().join()}]`;
+}
+
+class PatternTail {
+  readonly #source: TailSource;
+  readonly #settings: PatternTailSettings;
+  readonly #funnel: Funnel<PatternPage>;
+  readonly #read = new Map<string, { readonly cursor: Cursor; readonly state: string | undefined }>();
+  /** The partitions that wait to be read, oldest first. */
+  readonly #due = new Map<string, Due>();
+  readonly #reading = new Map<string, Due>();
+  #startMs = 0;
+  /** The records before this time are delivered, or in a partition that is due or being read. */
+  #knownMs = 0;
+
+  constructor(source: TailSource, settings: PatternTailSettings, funnel: Funnel<PatternPage>) {
+    this.#source = source;
+    this.#settings = settings;
+    this.#funnel = funnel;
+  }
+
+  async follow(patterns: readonly string[]): Promise<never> {
+    const { signal } = this.#funnel;
+    const outage = new Outage(this.#source, patterns.join(), this.#settings);
+    let [{ from }, hasBegun] = [this.#settings, false];
+    for (;;) {
+      try {
+        if (typeof from === 'function') from = await from();
+        if (from.timeMs === undefined || from.counter !== AT_END.counter)
+          throw new MendlogError('BAD_REQUEST', 'a tail of several partitions cannot start at a version');
+        this.#startMs = from.timeMs;
+        const request = { patterns, sinceMs: Math.max(1, from.timeMs) };
+        for await (const { changes, completeMs } of this.#source.changes(request, signal)) {
+          this.#note(changes, completeMs);
+          if (completeMs === undefined) continue;
+          outage.end();
+          if (!hasBegun) this.#begin().catch(this.#funnel.fail);
+          hasBegun = true;
+        }
+        signal.throwIfAborted();
+      } catch (thrown) {
+        await outage.wait(thrown);
+      }
+    }
+  }
+
+  async #begin(): Promise<void> {
+    this.#settings.onBegin?.();
+    await this.#funnel.offer({ partition: undefined, records: [], cursor: this.#cursor() });
+  }
+
+  #note(changes: readonly Change[], completeMs: number | undefined): void {
+    for (const change of changes) {
+      const before = this.#due.get(change.partition);
+      if (this.#read.get(change.partition)?.state !== change.state)
+        this.#due.set(change.partition, {
+          ...mergeChanges(before, change),
+          sinceMs: before?.sinceMs ?? this.#knownMs,
+        });
+    }
+    if (completeMs !== undefined) this.#knownMs = Math.max(this.#knownMs, completeMs - SLACK_MS);
+    this.#startReads();
+  }
+
+  #startReads(): void {
+    for (const [partition, due] of this.#due) {
+      if (this.#reading.size >= CONCURRENCY) return;
+      if (this.#reading.has(partition)) continue;
+      this.#due.delete(partition);
+      if (this.#read.get(partition)?.state === due.state) continue;
+      this.#reading.set(partition, due);
+      this.#catchUp(due).catch(this.#funnel.fail);
+    }
+  }
+
+  async #catchUp({ partition, trimmedTo }: Due): Promise<void> {
+    const from = this.#read.get(partition)?.cursor ?? { ...atTime(this.#startMs), trimmedTo };
+    const settings = { ...this.#settings, from, onBegin: undefined };
+    for await (const { records, cursor, isCaughtUp, state } of tailPages(this.#source, partition, settings)) {
+      await this.#funnel.offer({ partition, records, cursor: this.#cursor() });
+      if (!isCaughtUp) continue;
+      this.#read.set(partition, { cursor, state });
+      break;
+    }
+    this.#reading.delete(partition);
+    this.#startReads();
+  }
+
+  #cursor(): Cursor {
+    const [oldest] = this.#due.values();
+    const pending = [...this.#reading.values(), ...(oldest ? [oldest] : [])].map(({ sinceMs }) => sinceMs);
+    return atTime(Math.floor(Math.max(this.#startMs, Math.min(this.#knownMs, ...pending))));
+  }
+}

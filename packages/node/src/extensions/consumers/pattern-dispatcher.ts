@@ -16,12 +16,7 @@ import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import type { OriginalCaller } from '../../protocol/identity.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
-import {
-  consumerId,
-  READ_CONSUMERS_MAX,
-  type Selection,
-  type StoredPattern,
-} from './consumer-store.ts';
+import { consumerId, READ_CONSUMERS_MAX, type Selection, type StoredPattern } from './consumer-store.ts';
 import { DuePartitions, unknownChange } from './due-partitions.ts';
 import { storeStarts } from './first-run.ts';
 import type { TakeRequest, TakeResponse } from './messages.ts';

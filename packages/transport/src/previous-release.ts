@@ -1,6 +1,7 @@
 /**
  * All that this release does for the nodes, gateways and clients of the previous one, ff76e69, and its refusal of older
- * ones. Each release rewrites this file. Both speak the same protocol versions (protocol.ts).
+ * ones. Each release rewrites this file. Both speak the same protocol versions (protocol.ts). Its clients also
+ * call `relay.nodes`, which nothing else does.
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 

@@ -7,8 +7,7 @@ import { cursorPages, isDraining, MendlogError, unlessUnreachable } from '@mendl
 import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import { callsTo, tryRoutes } from '../connections/node-routes.ts';
-import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
+import type { NodeConnection, NodePool, PoolNode } from '../connections/pick-and-pool-nodes.ts';
 import type {
   ChangeOptions,
   CreatePartitionOptions,
@@ -18,6 +17,8 @@ import type {
   UpdateOptions,
 } from './partition-options.ts';
 
+/** How long to wait for a direct connection, whose first attempt takes seconds to fail if a firewall drops packets. */
+const HEAD_START_MS = 250;
 const PAGE_PARTITIONS = 1000;
 
 type Calls = NodeConnection['call']['partitions'];
@@ -96,18 +97,19 @@ export class PartitionAdmin {
     await this.#pool.ready();
     const { epoch } = this.#pool;
     const input = { limit: PAGE_PARTITIONS, cursor };
-    const request = async (listOf: () => Calls['list']): Promise<Partitions | undefined> => {
+    const listAt = async ({ id, connection }: PoolNode): Promise<Partitions | undefined> => {
+      if (connection.failure === undefined) await connection.waitUntilOpen(HEAD_START_MS);
+      // A node's address may be out of this client's reach, or lead to another node while a DNS entry is stale.
+      const isDirect = connection.isResponsive && (connection.node ?? id) === id;
       try {
-        return await listOf().query(input);
+        if (isDirect) return await connection.call.partitions.list.query(input);
+        return await this.#pool.read('', ({ call }) => call.relay.partitions.query({ ...input, node: id }));
       } catch (thrown) {
         return isDraining(thrown) ? undefined : unlessUnreachable(thrown);
       }
     };
     const nodes = this.#pool.nodesFor('');
-    await Promise.all(nodes.map((node) => tryRoutes(this.#pool, node)));
-    const responses = await Promise.all(
-      nodes.map((node) => request(() => callsTo(this.#pool, node).partitions)),
-    );
+    const responses = await Promise.all(nodes.map(listAt));
     // The membership changed during the requests, so partitions may have moved between nodes.
     if (this.#pool.epoch !== epoch) return await this.#page(cursor);
     const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();

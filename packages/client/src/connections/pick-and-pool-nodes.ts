@@ -16,7 +16,6 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.ts';
 import { Failover } from './failover.ts';
-import { Relay } from './relay.ts';
 import { SlowLinks } from './slow-links.ts';
 
 export type NodeConnection = Connection<NodeCalls>;
@@ -115,7 +114,6 @@ export class NodePool {
   readonly #noticed = new WeakSet<NodeConnection>();
   /** The last membership epoch that each open connection has reported. */
   readonly #reported = new WeakMap<NodeConnection, number>();
-  readonly #relays = new WeakMap<NodeConnection, Relay>();
   #ready: Promise<void> | undefined;
   #replacementTimer: Timer | undefined;
   #nextIteration: Promise<void> | undefined;
@@ -431,11 +429,6 @@ export class NodePool {
     });
   }
 
-  /** The open connections as relays, through which to reach nodes whose own addresses do not respond. */
-  get relays(): Relay[] {
-    return this.#open.filter((open) => this.#belongs(open)).flatMap((open) => this.#relays.get(open) ?? []);
-  }
-
   close(): void {
     this.#closed = true;
     this.#cluster.close();
@@ -518,7 +511,6 @@ export class NodePool {
         connect,
         onOpen: () => {
           resolve();
-          this.#relays.set(connection, new Relay(this.runtime, connection));
           if (this.#isLayoutForeign) void this.#refresh(connection);
           this.#watchForReplacement();
         },

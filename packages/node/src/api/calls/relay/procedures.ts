@@ -6,7 +6,7 @@ import { NodeId, PageInput } from '../../../protocol/schemas.ts';
 import type { Partitions } from '../partitions/procedures.ts';
 
 export const relay = {
-  /** Lists the nodes that this process can reach now. `self` is its own ID, which on a gateway is not a node's ID. */
+  /** Lists the nodes that this process can reach now. Only the previous release calls it (previous-release.ts). */
   nodes: query(z.object({}), { needs: 'token', route: 'local', scope: 'cluster', takesSlot: false }).returns<{
     readonly self: string;
     readonly nodes: readonly string[];

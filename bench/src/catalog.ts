@@ -45,6 +45,10 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     summary: "the share of an application's event loop that an embedded node takes",
     load: () => import('./suites/event-loop.ts'),
   },
+  readers: {
+    summary: 'tails and patterns: catching up, delay and CPU',
+    load: () => import('./suites/readers.ts'),
+  },
   takeover: {
     summary: 'how soon a standby consumer takes over',
     load: () => import('./suites/takeover.ts'),

@@ -13,6 +13,7 @@ import { frameOf } from '@mendlog/test-support/matchers';
 import { groupOf, version } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE, type Release } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { valuesUntil } from '@mendlog/test-support/tails';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { CLOSED, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
@@ -38,13 +39,7 @@ async function everyCall(release: Release, url: string, name: string): Promise<v
   expect(await partition.get('key', all)).toMatchObject({ value: 'put' });
   expect(await partition.read(id, all)).toMatchObject({ value: 'appended' });
   await partition.delete('key', all);
-  const values = async (records: AsyncIterable<{ readonly value?: unknown }>): Promise<unknown[]> => {
-    const found: unknown[] = [];
-    for await (const { value } of records) if (found.push(value) === 3) break;
-    return found;
-  };
-  expect(await values(partition.scan(all))).toEqual(['appended', 'one', 'two']);
-  expect(await values(partition.tail({ from: 'start' }))).toEqual(['appended', 'one', 'two']);
+  expect((await allValues(partition.scan(all))).slice(0, 3)).toEqual(['appended', 'one', 'two']);
 }
 
 /** Changes of partitions, which only today's client makes. */
@@ -189,6 +184,50 @@ test('previous release: a rolling upgrade under load fails no call, and loses no
   }
   expect(storeIds()).toEqual(storeIdsBefore);
 }, 180_000);
+
+test('previous release: tails wait for nodes of their own release, and lose nothing', async () => {
+  let release: Release = previous;
+  await using cluster = await BareCluster.start(3, {}, (options) => release.createNode(options));
+  const options = { nodes: Object.values(cluster.urls), timeoutMs: 20_000 };
+  await using oldClient = previous.createClient(options);
+  await using newClient = createClient(options);
+  const [oldLog, newLog] = [oldClient.partition('log'), newClient.partition('log')];
+  const written = ['before', ...cluster.ids.flatMap((id) => [`without ${id}`, `with ${id}`])];
+  await oldLog.append('before', { consistency: 'ALL' });
+  const delivered = [await firstOf(oldLog.tail({ from: 'start' }))];
+  const stop = new AbortController();
+  const oldEnd = (async () => {
+    for await (const record of oldLog.tail({ from: delivered[0]?.cursor, signal: stop.signal }))
+      delivered.push(record);
+  })().catch((thrown: unknown) => thrown);
+  await using newTail = newLog.tail({ from: 'start' });
+  await using patternTail = newClient.tail('l*', { from: 'start' });
+  const followed = Promise.all([newTail, patternTail].map((tail) => valuesUntil(tail, 'last')));
+  await expect(newLog.tail({ from: 'start', patienceMs: 300 }).next()).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+  });
+
+  release = today;
+  for (const id of cluster.ids) {
+    await cluster.stop(id);
+    await oldLog.append(`without ${id}`);
+    await cluster.start(id);
+    await cluster.allSeen();
+    await oldLog.append(`with ${id}`);
+  }
+  await oldLog.append('last');
+  expect(await followed).toEqual([0, 1].map(() => [...written, 'last']));
+  await expect(oldLog.tail({ from: 'start', patienceMs: 300 }).next()).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+  });
+
+  // The old tail still waits. Its program is upgraded, and resumes from the cursor that it has stored.
+  stop.abort();
+  expect(await oldEnd).toBe(stop.signal.reason);
+  await using resumed = newLog.tail({ from: JSON.parse(JSON.stringify(delivered.at(-1)?.cursor)) });
+  const values = [...delivered.map(({ value }) => value), ...(await valuesUntil(resumed, 'last'))];
+  expect(new Set(values)).toEqual(new Set([...written, 'last']));
+});
 
 const UPGRADE_ADVICE = /runs a release before ff76e69.*upgrade it \(docs\/upgrade\.md\)/;
 const OLDER = Object.entries({

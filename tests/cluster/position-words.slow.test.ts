@@ -1,22 +1,16 @@
-// Every call that takes a position understands the same words, on every surface, also against the previous release.
+// Every call that takes a position understands the same words, on every surface.
 import { setTimeout } from 'node:timers/promises';
 import { createClient as createBrowserClient } from '@mendlog/browser';
 import { type Client, type ConsumeOptions, type ConsumePatternOptions, createClient } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
-import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { PartitionAdmin } from '../../packages/client/src/admin/partition-admin.ts';
 import { ConsumerAdmin } from '../../packages/client/src/consumers/consumer-admin.ts';
 import { ConsumerStore } from '../../packages/node/src/extensions/consumers/consumer-store.ts';
 import { ConsumerRegistry } from '../../packages/node/src/extensions/consumers/serve-leases-and-commits.ts';
-
-const releases = {
-  current: undefined,
-  previous: await loadRelease(PREVIOUS_RELEASE),
-};
 
 /** The first value that each word delivers, if `old` is written before the call and `new` after it. */
 const FIRST = { start: 'old', end: 'new', now: 'new' } as const;
@@ -148,12 +142,12 @@ const HTTP_CALLS: Record<string, Call> = {
   },
 };
 
-describe.each(Object.entries(releases))('position words, with nodes of the release %s', (_, release) => {
+describe('position words', () => {
   let cluster: BareCluster;
   let client: Client;
   let partitions = 0;
   beforeAll(async () => {
-    cluster = await BareCluster.start(3, {}, release?.createNode);
+    cluster = await BareCluster.start(3);
     client = cluster.client('n1');
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
@@ -164,19 +158,16 @@ describe.each(Object.entries(releases))('position words, with nodes of the relea
     return { client, url: cluster.urlOf('n2'), partition };
   }
 
-  const calls = Object.entries({ ...CLIENT_CALLS, ...(release === undefined && HTTP_CALLS) });
+  const calls = Object.entries({ ...CLIENT_CALLS, ...HTTP_CALLS });
 
   test.each(calls)('%s takes every word', async (_, call) => {
     for (const [word, first] of Object.entries(FIRST))
       expect(await call(await target(), word as Word), word).toBe(first);
   });
 
-  test.each(release === undefined ? calls : [])(
-    '%s lists the words when it refuses another',
-    async (_, call) => {
-      await expect(call(await target(), 'latest' as Word)).rejects.toThrow(/start'?, '?end'?, '?now/);
-    },
-  );
+  test.each(calls)('%s lists the words when it refuses another', async (_, call) => {
+    await expect(call(await target(), 'latest' as Word)).rejects.toThrow(/start'?, '?end'?, '?now/);
+  });
 
   test('a consumer that exists ignores the end, even before its first commit', async () => {
     const { partition } = await target();

@@ -1,9 +1,10 @@
 // Tails and consumers that cannot reach the replicas themselves, while their route changes.
 import { createClient, type Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
-import { LIMITS } from '@mendlog/core';
+import { createGateway } from '@mendlog/node';
 import { eventually } from '@mendlog/test-support/eventually';
 import { FirewalledCluster, NODE_IDS, startForward } from '@mendlog/test-support/firewalled-cluster';
+import { servingStoreOf } from '@mendlog/test-support/tails';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 
 const cluster = new FirewalledCluster();
@@ -26,8 +27,8 @@ function follow(log: Partition<unknown>) {
     { signal: stop.signal, onError: () => {} },
   );
   return {
-    /** Appends a record and waits until both have it. Resolves to the replica that serves the tail. */
-    async delivers(value: string): Promise<string> {
+    /** Appends a record and waits until both have it. Resolves to the store that serves the tail. */
+    async delivers(value: string): Promise<number | undefined> {
       await using writer = createClient({ nodes: [cluster.urlOf('gateway')] });
       await writer.partition(log.name).append(value);
       const tailed = await eventually(
@@ -36,7 +37,7 @@ function follow(log: Partition<unknown>) {
         (next) => next.value?.value === value,
       );
       await eventually(`the consumer to get ${value}`, () => consumed.has(value), Boolean);
-      return String(tailed.value?.cursor.node);
+      return servingStoreOf(tailed.value);
     },
     async [Symbol.asyncDispose]() {
       stop.abort();
@@ -51,9 +52,10 @@ test('relayed tails: they continue across restarts of the gateway and of their r
   await readers.delivers('first');
   await cluster.stop('gateway');
   await cluster.start('gateway');
-  const serving = await readers.delivers('after the gateway');
+  const store = await readers.delivers('after the gateway');
+  const [serving = ''] = (await client.partition('restarts').details())?.primaries ?? [];
   await cluster.stop(serving);
-  expect(await readers.delivers('without the replica')).not.toBe(serving);
+  expect(await readers.delivers('without the replica')).not.toBe(store);
   await cluster.start(serving);
   await readers.delivers('after the replica');
 });
@@ -119,21 +121,20 @@ test('relayed tails: a cursor resumes exactly on any other route, even with only
 
 test('relayed tails: a process checks the token of each, and serves a limited number', async () => {
   await using owner = cluster.node('n1').client();
-  const [node = ''] = (await owner.createPartition('many')).primaries;
+  await owner.partition('many').append(1);
   const { token } = await owner.createToken('reader', { read: ['many'] });
-  await using client = createClient({ nodes: [cluster.urlOf('gateway')], token });
-  await client.ready();
-  const { tail } = poolOf(client).pick('').call.relay;
-  const subscriptions: { unsubscribe(): void }[] = [];
-  const subscribe = (partition = 'many') =>
-    new Promise((resolve) => {
-      const how = { onData: () => resolve('served'), onError: resolve };
-      subscriptions.push(tail.subscribe({ partition, node, withProgress: true }, how));
-    });
-  expect(await subscribe('other')).toMatchObject({ code: 'FORBIDDEN' });
-  const served = await Promise.all(Array.from({ length: LIMITS.relayedTailsMax }, () => subscribe()));
-  expect(new Set(served)).toEqual(new Set(['served']));
-  expect(await subscribe()).toMatchObject({ code: 'OVERLOADED' });
-  subscriptions[1]?.unsubscribe();
-  await eventually('a free slot', subscribe, (outcome) => outcome === 'served');
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.peers, tailsMax: 3 });
+  await using client = createClient({ nodes: gateway.urls, token });
+  const tails: AsyncDisposable[] = [];
+  const subscribe = async (partition = 'many') => {
+    const tail = client.partition(partition).tail({ from: 'start' });
+    await tail.next();
+    tails.push(tail);
+    return 'served';
+  };
+  await expect(subscribe('other')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  for (let i = 0; i < 3; i++) await subscribe();
+  await expect(subscribe()).rejects.toMatchObject({ code: 'OVERLOADED' });
+  await tails[1]?.[Symbol.asyncDispose]();
+  await eventually('a free slot', subscribe);
 });

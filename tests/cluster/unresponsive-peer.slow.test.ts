@@ -1,10 +1,12 @@
 // A node is paused with writes in flight: a peer that shuts down keeps its hints, and clients fail over.
+
 import { createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import type { HintStats } from '@mendlog/node';
 import { allValues } from '@mendlog/test-support/collect';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
+import { servingStoreOf, takeUntil } from '@mendlog/test-support/tails';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
@@ -71,15 +73,15 @@ test(
     await using client = createClient({ nodes: Object.values(nodes.urls), timeoutMs: 2500 });
     const partition = client.partition(partitionOf('node1'));
     await partition.append('before', { consistency: 'ALL' });
-    const tail = partition.tail({ from: 'start' });
-    expect((await tail.next()).value).toMatchObject({ value: 'before', cursor: { node: 'node1' } });
+    await using tail = partition.tail({ from: 'start' });
+    const { value: before } = await tail.next();
+    expect(before).toMatchObject({ value: 'before' });
     nodes.signal('node1', 'SIGSTOP');
     await expect
       .poll(() => partition.append('after').catch(() => undefined), { timeout: 30_000 })
       .toBeDefined();
-    const values: unknown[] = [];
-    for await (const { value } of tail) if (values.push(value) && value === 'after') break;
-    expect(values).toContain('after');
+    const after = (await takeUntil(tail, ({ value }) => value === 'after')).at(-1);
+    expect(servingStoreOf(after)).not.toBe(servingStoreOf(before));
     nodes.signal('node1', 'SIGCONT');
   },
   TIMEOUT_MS,

@@ -153,7 +153,7 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
         code: 'FORBIDDEN',
       });
     await using tail = tenant.partition('own').tail({ from: 'start' });
-    expect((await tail.next()).value).toMatchObject({ value: 'own', cursor: { partition: 'own' } });
+    expect((await tail.next()).value).toMatchObject({ value: 'own', partition: 'own' });
     await client.revokeToken(id);
     await expect(all(tail)).rejects.toMatchObject({ code: 'UNAUTHORIZED' });
   },

@@ -19,7 +19,6 @@ test('complete store: an engine without optional members gets defaults that skip
   const store = completeStore(minimalEngine());
   await store.apply([groupOf('p', [frame(1), frame(2)])], []);
   expect(store.supports).toEqual({
-    arrivalsOf: false,
     handover: false,
     integrity: false,
     listKeys: false,

@@ -1,3 +1,4 @@
+import { frameCounter } from '@mendlog/core';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { spoilFrame, spoilFrames, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { hex } from '@mendlog/test-support/store-digests';
@@ -41,4 +42,34 @@ test('tail: a cursor advances past any number of unreadable records (records=110
   const second = opened.store.tail({ ...WIDE, after: first.cursor });
   expect(second.records.map(({ frame }) => hex(frame))).toEqual(frames.slice(1100).map(hex));
   expect(second.atEnd).toBe(true);
+});
+
+test('tail: with counterMax, a page has only the records up to that counter, and passes the others', async () => {
+  await using opened = new TestStore();
+  for (const batch of [counters(10, 2000), [3], counters(2001, 2005), [9, 2006]])
+    await opened.store.apply(
+      [
+        groupOf(
+          'a',
+          batch.map((counter) => frame(counter)),
+        ),
+      ],
+      [],
+    );
+  for (const isCompressed of [false, true]) {
+    if (isCompressed) await opened.store.compress();
+    const { records, cursor, atEnd } = opened.store.tail({ ...WIDE, counterMax: 9 });
+    expect(records.map(({ frame }) => frameCounter(frame))).toEqual([3, 9]);
+    expect({ cursor, atEnd }).toEqual({ cursor: opened.store.arrivalEnd(), atEnd: true });
+  }
+});
+
+test('tail: a page that finds nothing stops after a bounded number of blocks (blocks=4200)', async () => {
+  await using opened = new TestStore({ compresses: false, settings: { blockBytes: 200 } });
+  const frames = counters(10, 4209).map((counter) => frame(counter, 'x'.repeat(200)));
+  await Promise.all([...frames, frame(3)].map((one) => opened.store.apply([groupOf('a', [one])], [])));
+  const first = opened.store.tail({ ...WIDE, counterMax: 9 });
+  expect(first).toMatchObject({ records: [], atEnd: false });
+  const second = opened.store.tail({ ...WIDE, counterMax: 9, after: first.cursor });
+  expect([second.records.map(({ frame }) => frameCounter(frame)), second.atEnd]).toEqual([[3], true]);
 });

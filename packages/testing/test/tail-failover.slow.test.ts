@@ -1,5 +1,7 @@
 // Tails and writes while a node is cut off or frozen.
+
 import { createClient } from '@mendlog/client';
+import { servingStoreOf } from '@mendlog/test-support/tails';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
@@ -10,7 +12,8 @@ test.concurrent.each(['isolate', 'pause'] as const)(
     await using reader = createClient({ nodes: cluster.urls, timeoutMs: Number.POSITIVE_INFINITY });
     await cluster.client.partition('settings').put('flag', 0);
     await using tail = reader.partition('settings').tail({ from: 'start' });
-    const serving = (await tail.next()).value?.cursor.node ?? '';
+    const store = servingStoreOf((await tail.next()).value);
+    const [serving = ''] = (await reader.partition('settings').details())?.primaries ?? [];
     await cluster[fault](serving);
     await using writer = createClient({
       nodes: cluster.nodes.filter(({ id }) => id !== serving).map(({ url }) => url),
@@ -19,7 +22,7 @@ test.concurrent.each(['isolate', 'pause'] as const)(
     let record = (await tail.next()).value;
     while (record?.value === 0) record = (await tail.next()).value;
     expect(record?.value).toBe(1);
-    expect(record?.cursor.node).not.toBe(serving);
+    expect(servingStoreOf(record)).not.toBe(store);
   },
 );
 

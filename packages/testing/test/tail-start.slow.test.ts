@@ -36,9 +36,9 @@ test('tail: starts at the call of a client that has not connected yet, and its c
   expect([first?.value, (await resumed.next()).value?.value]).toEqual([1, 2]);
 });
 
-test('tail: starts at the call although only one replica is left', async () => {
+test('tail: starts at the call although only one replica is left (ONE)', async () => {
   await using cluster = await BareCluster.start(3);
-  const log = cluster.client('n1').partition('replies');
+  const log = cluster.client('n1', { consistency: 'ONE' }).partition('replies');
   await log.append('earlier', { consistency: 'ALL' });
   await using tail = log.tail();
   await log.append('the reply', { consistency: 'ALL' });

@@ -84,6 +84,15 @@ export const TAIL_CASES: readonly StoreCase[] = [
     });
   }),
 
+  storeCase('tail: counterMax leaves out no record up to that counter', async (opened) => {
+    for (const counter of [7, 2, 9, 5]) await opened.apply('a', [frame(counter)]);
+    await opened.inEachState(() => {
+      const found = seen(opened.store.tail({ ...WIDE, counterMax: 5 }));
+      const wanted = found.filter((text) => text !== 'a/7' && text !== 'a/9');
+      expectEqual(wanted, ['a/2', 'a/5'], 'records up to 5');
+    });
+  }),
+
   storeCase('tail: trimmed records are omitted, and current keyed records included', async (opened) => {
     await opened.apply(
       'a',

@@ -21,16 +21,16 @@ const CHECKSUM_BYTES = 3;
 
 /** Returns a function that formats the cursors of one tail. Those of one page share all but their counter. */
 export function cursorFormatter(name: string, sinceMs?: number): (cursor: Cursor) => TailCursor {
-  let last: { readonly places: Cursor['places']; readonly rest: string } | undefined;
+  let last: (Pick<Cursor, 'places' | 'timeMs'> & { readonly rest: string }) | undefined;
   return ({ counter, origin, places, timeMs, trimmedTo, purgedTo }) => {
-    if (last?.places !== places) {
+    if (last?.places !== places || last.timeMs !== timeMs) {
       const optional = [sinceMs, timeMs, trimmedTo, purgedTo].map((value) => (value ?? -1) + 1);
       const placed = places.flatMap(({ store, arrival, ordinal, isBehind }) => [
         store,
         arrival,
         2 * ordinal + Number(isBehind === true),
       ]);
-      last = { places, rest: pack(name, [...optional, ...placed]) };
+      last = { places, timeMs, rest: pack(name, [...optional, ...placed]) };
     }
     return origin === undefined ? `${counter}.${last.rest}` : `${counter}-${origin}.${last.rest}`;
   };

@@ -176,7 +176,8 @@ class Reader implements Disposable {
     counter = Math.max(counter, given.trimmedTo === undefined ? trimmedTo : to);
     this.#cursor = {
       counter,
-      origin: counter === given.counter ? given.origin : undefined,
+      // A trim up to a reader's own version is no gap.
+      origin: counter === given.counter && counter > trimmedTo ? given.origin : undefined,
       places: [end, ...witnesses],
       timeMs: given.timeMs ?? (given.counter === AT_END.counter ? Math.floor(clocks.stampMs()) : 0),
       trimmedTo,

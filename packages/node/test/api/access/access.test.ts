@@ -56,12 +56,10 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'batches.readEach': ['read'],
   'batches.scan': ['read'],
   'batches.entries': ['read'],
-  'batches.tail': ['read'],
-  'batches.tailEnd': ['read'],
+  'batches.follow': ['read'],
+  'batches.changes': ['read'],
+  'batches.time': ['read'],
   'relay.nodes': ['any'],
-  'relay.tail': ['read'],
-  'relay.tailEnd': ['read'],
-  'relay.heads': ['read'],
   'relay.partitions': ['any'],
   'partitions.list': ['any'],
   'partitions.get': ['read', 'append', 'put', 'delete', 'administer'],
@@ -75,9 +73,11 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'consumers.reset': ['administer'],
   'consumers.restrict': ['administer'],
   'consumers.remove': ['administer'],
-  'leases.renew': ['read'],
-  'leases.keep': ['read'],
-  'leases.watch': ['read'],
+  'consuming.take': ['read'],
+  'consuming.commit': ['read'],
+  'consuming.renew': ['read'],
+  'consuming.keep': ['read'],
+  'consuming.watch': ['read'],
   'transfer.describe': ['read'],
   'transfer.segments': ['read'],
   'transfer.load': [],
@@ -173,16 +173,13 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'batches.read': { partition: partitionId, ids: ['1'] },
   'batches.readEach': { reads: [{ partition: partitionId, ids: ['1'] }] },
   'batches.scan': { partition: partitionId, range },
-  'batches.tailEnd': { partition: partitionId },
-  'relay.tailEnd': { partition: partitionId, node: 'n1' },
-  'relay.heads': { partitions: [partitionId] },
-  'leases.keep': { leases: [[partitionId, 'c', 'o', 'g']] },
+  'consuming.keep': { leases: [[partitionId, 'c', 'o', 'g']] },
   'records.entries': { partitionId },
   'batches.entries': { partition: partitionId, range: { prefix: '', limit: 1 } },
   'consumers.reset': { partitionId, name: 'c', to: 'start' },
   'consumers.remove': { partitionId, name: 'c' },
   'consumers.restrict': { partitionId, name: 'c', tokens: null },
-  'leases.renew': { partitionId, name: 'c', owner: 'o', release: true },
+  'consuming.renew': { partitionId, name: 'c', owner: 'o', from: 'start', release: true },
   'transfer.describe': { partition: partitionId, consistency: 'ONE' },
   'transfer.segments': { partition: partitionId, consistency: 'ONE', from: 1 },
   'transfer.load': { partition: partitionId, packed: encodePacked([]) },
@@ -310,7 +307,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lastRecords|snapshotPage|lost|founders|tokens|preview|has)$/.test(
+              /\.(get|read|readEach|scan|head|records|count|rows|entries|describe|segments|lastRecords|snapshotPage|lost|founders|tokens|preview|has)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>

@@ -53,10 +53,10 @@ const WAYS: readonly Way[] = [
   {
     how: 'in binary',
     type: 'query',
-    path: 'batches.tailEnd',
+    path: 'batches.head',
     input: { partition: 'p1' },
     malformed: { partition: 7 },
-    valid: { node: 'node1', cursor: { arrival: 7, ordinal: 0 } },
+    valid: { head: 7 },
     ask: dispatchCall,
   },
   {
@@ -216,8 +216,8 @@ describe('peer procedures', () => {
 
 test.each([
   ['mutation', 'antiEntropy.preview'],
-  ['subscription', 'batches.tailEnd'],
-  ['query', 'batches.tail'],
+  ['subscription', 'batches.head'],
+  ['query', 'batches.follow'],
   ['query', 'antiEntropy'],
   ['query', 'antiEntropy.preview.more'],
   ['query', ''],

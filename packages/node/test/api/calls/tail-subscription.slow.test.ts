@@ -1,6 +1,6 @@
 // records.tail, the standard tRPC subscription, on nodes and gateways.
 import { createClient } from '@mendlog/client';
-import { LIMITS, preferenceList } from '@mendlog/core';
+import { preferenceList } from '@mendlog/core';
 import { type AppRouter, createGateway, type TailEvent } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
@@ -53,12 +53,8 @@ test('a subscriber that started on an empty partition is notified of a gap when 
   await using cluster = await BareCluster.start(1);
   const url = cluster.urlOf('n1');
   await using early = subscribe(url, { from: 'start' });
-  await soon(
-    'a cursor',
-    () => early.events.length,
-    (count) => count === 2,
-  );
-  const lastEventId = early.events[1]?.id ?? '';
+  await early.begun();
+  const lastEventId = early.events[0]?.id ?? '';
   await append(cluster, 1, 2, 3);
   await cluster.withClient((client) => client.partition('lines').trim(2));
   await using late = subscribe(url, { from: 'start', lastEventId });
@@ -119,7 +115,7 @@ test("a subscriber's filter means what it does in a query, in the partition's fo
 });
 
 test('a process serves a bounded number of subscriptions, and frees those that end', async () => {
-  await using cluster = await BareCluster.start(1);
+  await using cluster = await BareCluster.start(1, { tailsMax: 50 });
   const errorsOf = async (count: number) => {
     const socket = new WebSocket(`${cluster.urlOf('n1').replace('http', 'ws')}/trpc`);
     const outcomes: (string | undefined)[] = [];
@@ -138,7 +134,7 @@ test('a process serves a bounded number of subscriptions, and frees those that e
     socket.terminate();
     return outcomes.filter((code) => code !== undefined);
   };
-  expect(await errorsOf(LIMITS.jsonSubscriptionsMax + 2)).toEqual(['OVERLOADED', 'OVERLOADED']);
+  expect(await errorsOf(52)).toEqual(['OVERLOADED', 'OVERLOADED']);
   await soon(
     'free slots',
     () => errorsOf(10),

@@ -3,7 +3,7 @@
 
 import { soon } from '@mendlog/test-support/eventually';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { TailItem } from '@mendlog/transport/tail';
+import type { FollowPage } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
 import { ResponseBudget } from '../../../src/api/overload/response-budget.ts';
 import { TailPacer } from '../../../src/api/overload/tail-pacer.ts';
@@ -17,19 +17,11 @@ function server() {
   const budget = new ResponseBudget({ now: () => state.nowMs }, 4 * MB);
   const pacer = new TailPacer(systemRuntime, 4 * MB);
   const packed = new Uint8Array(MB);
-  async function* pagesAfter(last: number): AsyncGenerator<TailItem> {
+  async function* pagesAfter(last: number): AsyncGenerator<FollowPage> {
     state.openSources++;
     try {
-      for (const arrival of PAGES.slice(last))
-        yield {
-          packed,
-          arrivals: [arrival],
-          ordinals: [0],
-          cursor: { storeId: 's', arrival, ordinal: 0 },
-          trimmedTo: 0,
-          purgedTo: 0,
-          atEnd: false,
-        };
+      for (const counter of PAGES.slice(last))
+        yield { packed, records: 1, cursor: { counter, places: [] }, head: PAGES.length };
     } finally {
       state.openSources--;
     }
@@ -49,12 +41,12 @@ function server() {
     const paced = pacer.pacingOf({ account, sink: { charge }, format: 'binary' });
     const received: number[] = [];
     for await (const page of paced(
-      ({ after }) => pagesAfter(after?.arrival ?? 0),
-      { partition: 'p' },
+      ({ cursor }) => pagesAfter(cursor.counter),
+      { partition: 'p', cursor: { counter: 0, places: [] } },
       closed.signal,
     )) {
       expect(page.packed.length).toBe(MB);
-      received.push(...page.arrivals);
+      received.push(page.cursor.counter);
     }
     return received;
   };

@@ -1,4 +1,5 @@
 // Tokens fail closed: across restarts, outages, lost disks and restores.
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
@@ -9,6 +10,7 @@ import { soon } from '@mendlog/test-support/eventually';
 import { CLOSED, gatewayOf, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { restoreBackup } from '@mendlog/transfer/offline';
 import { Connection } from '@mendlog/transport/connection';
+import { AT_START } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 
@@ -28,8 +30,8 @@ async function tailOf(url: string, token: string): Promise<{ readonly ended: Pro
   await connection.waitUntilOpen(5000);
   return await new Promise((onDelivering) => {
     const ended: Promise<unknown> = new Promise((resolve) => {
-      connection.call.batches.tail.subscribe(
-        { partition: 'news' },
+      connection.call.batches.follow.subscribe(
+        { partition: 'news', cursor: AT_START },
         { onData: () => onDelivering({ ended }), onError: (error) => resolve(toMendlogError(error).code) },
       );
     }).finally(() => connection.close());

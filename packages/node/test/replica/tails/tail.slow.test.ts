@@ -18,8 +18,10 @@ import type { NodeCalls } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame } from '@mendlog/test-support/records';
+import { cursorOf, servingStoreOf } from '@mendlog/test-support/tails';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
+import { AT_START, type FollowPage } from '@mendlog/transport/tail';
 import { describe, expect, test, vi } from 'vitest';
 
 const numbers = (from: number, to: number) =>
@@ -63,13 +65,6 @@ async function take<T>(
 }
 
 const valuesOf = <T>(records: readonly TailedRecord<T>[]) => records.map(({ value }) => value);
-
-/** The cursor as an earlier release saved it. */
-function kept(record: TailedRecord<string> | undefined): TailCursor {
-  if (record === undefined) throw new Error('no record');
-  const { node, storeId, arrival, ordinal, lowWater, others } = JSON.parse(JSON.stringify(record.cursor));
-  return { node, storeId, arrival, ordinal, lowWater, others };
-}
 
 /** Starts a tail of what comes from now on, with a first record that it has surely given out. */
 async function started(lines: Partition<string>, options: TailOptions = {}) {
@@ -115,11 +110,11 @@ describe('tail: one node', () => {
 
   test('tail: a cursor resumes after its record following a node restart', async () => {
     await using cluster = await BareCluster.start(1);
-    let cursor: TailCursor;
+    let cursor: TailCursor | undefined;
     {
       await using client = clientOf(cluster);
       await append(linesOf(client), numbers(1, 30));
-      cursor = kept((await take(linesOf(client), 12, { from: 'start' })).at(-1));
+      cursor = (await take(linesOf(client), 12, { from: 'start' })).at(-1)?.cursor;
     }
     await cluster.stop('n1');
     await cluster.start('n1');
@@ -190,13 +185,13 @@ describe('tail: one node', () => {
     await expect(tail.next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  test("tail: an earlier release's cursor into a wiped store fails with BAD_REQUEST", async () => {
+  test('tail: a cursor into a wiped store resumes with the records written since', async () => {
     await using cluster = await BareCluster.start(1);
-    let cursor: TailCursor;
+    let cursor: TailCursor | undefined;
     {
       await using client = clientOf(cluster);
       await append(linesOf(client), numbers(1, 3));
-      cursor = kept((await take(linesOf(client), 2, { from: 'start' })).at(-1));
+      cursor = (await take(linesOf(client), 2, { from: 'start' })).at(-1)?.cursor;
     }
     await cluster.stop('n1');
     await rm(cluster.dataDirOf('n1'), { recursive: true });
@@ -204,8 +199,7 @@ describe('tail: one node', () => {
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(4, 6));
-    await expect(take(lines, 1, { from: cursor })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-    expect(valuesOf(await take(lines, 3, { from: 'start' }))).toEqual(numbers(4, 6));
+    expect(valuesOf(await take(lines, 3, { from: cursor }))).toEqual(numbers(4, 6));
   });
 
   test('tail: a cursor survives a restore that uses its counters again', async () => {
@@ -217,8 +211,8 @@ describe('tail: one node', () => {
     await cluster.backUp('n1', 'backup');
     let cursor: TailCursor | undefined;
     for await (const record of lines.tail({ from: 'start' })) {
-      cursor = JSON.parse(JSON.stringify(record.cursor));
-      if (record.cursor.lowWater > 10 && (record.cursor.lowWaterMs ?? 0) > restoredMs) break;
+      ({ cursor } = record);
+      if (record.id > 10 && (cursorOf(record).timeMs ?? 0) > restoredMs) break;
       if (record.id >= 3) await append(lines, ['lost']);
     }
     await cluster.stop('n1');
@@ -249,7 +243,60 @@ describe('tail: one node', () => {
     const [last] = await take(lines, 1, { from: put?.cursor, onGap: (gap) => gaps.push(gap) });
     expect(last?.value).toBe('last');
     expect(gaps).toEqual([{ partition: 'lines', cause: 'purge', from: 5, to: 5 }]);
-    await expect(take(client.partition('other'), 1, { from })).rejects.toThrow('belongs to lines');
+    await expect(take(client.partition('other'), 1, { from })).rejects.toThrow('tailed from other');
+  });
+
+  test.each(['lines', 'lines@serial'])(
+    'tail: starts after a version, and reports a trim above it (%s)',
+    async (name) => {
+      await using cluster = await BareCluster.start(1);
+      const lines = cluster.client('n1').partition(name);
+      const versions: string[] = [];
+      for (const value of [1, 2, 3, 4]) versions.push((await lines.append(value)).version);
+      expect(valuesOf(await take(lines, 2, { from: versions[1] }))).toEqual([3, 4]);
+      await lines.trim(2);
+      expect(valuesOf(await take(lines, 2, { from: versions[1] }))).toEqual([3, 4]);
+      await expect(take(lines, 1, { from: versions[0] })).rejects.toMatchObject({
+        code: 'RECORDS_MISSED',
+        details: { from: 2, to: 2 },
+      });
+    },
+  );
+
+  test('tail: onTrimmed tells an expired partition from one that was never written', async () => {
+    await using cluster = await BareCluster.start(1);
+    const lines = linesOf(cluster.client('n1'));
+    const beginning = async () => {
+      const [calls, stop] = [[] as unknown[], new AbortController()];
+      const options = { signal: stop.signal, onBegin: () => stop.abort() };
+      await take(lines, 9, { ...options, from: 'start', onTrimmed: (given) => calls.push(given) }).catch(
+        (thrown) => expect(thrown).toBe(stop.signal.reason),
+      );
+      return calls;
+    };
+    expect(await beginning()).toEqual([]);
+    await append(lines, numbers(1, 3));
+    expect(await beginning()).toEqual([]);
+    for (const trimmedTo of [2, 3]) {
+      await lines.trim(trimmedTo);
+      expect(await beginning()).toEqual([{ head: 3, trimmedTo }]);
+    }
+  });
+
+  test('tail: one beyond tailsMax is refused without waiting for its patience, until another ends', async () => {
+    await using cluster = await BareCluster.start(1, { tailsMax: 1 });
+    const lines = linesOf(cluster.client('n1'));
+    await lines.append('line 1');
+    const options = { from: 'start', patienceMs: 3_600_000 } as const;
+    const served = lines.tail(options);
+    await served.next();
+    await expect(take(lines, 1, options)).rejects.toMatchObject({
+      code: 'OVERLOADED',
+      message: expect.stringContaining('tailsMax'),
+      details: { limit: 'tails', max: 1 },
+    });
+    await served.return();
+    await soon('a free slot', () => take(lines, 1, options));
   });
 
   test('tail: a timeout signal ends it, even after a garbage collection', async () => {
@@ -273,9 +320,9 @@ describe('tail: one node', () => {
     try {
       await connection.waitUntilOpen(5000);
       let receivedBytes = 0;
-      const pages = itemsOf<{ packed: Uint8Array; arrivals: readonly number[] }>(({ onData, ...how }) =>
-        connection.call.batches.tail.subscribe(
-          { partition: 'values' },
+      const pages = itemsOf<FollowPage>(({ onData, ...how }) =>
+        connection.call.batches.follow.subscribe(
+          { partition: 'values', cursor: AT_START },
           {
             ...how,
             onData(item) {
@@ -287,13 +334,13 @@ describe('tail: one node', () => {
       );
       let consumedBytes = 0;
       let records = 0;
-      for await (const { packed, arrivals } of pages) {
+      for await (const { packed, records: count } of pages) {
         // What the node would send if it did not wait for credits, it would have sent before these answers.
         for (let i = 0; i < 10; i++) await connection.call.cluster.layout.query();
         const page = 2 * 128 * 1024;
         expect(receivedBytes - consumedBytes).toBeLessThanOrEqual(LIMITS.subscriptionBytesMax + page);
         consumedBytes += packed.length;
-        records += arrivals.length;
+        records += count;
         if (records === 400) break;
       }
       expect(records).toBe(400);
@@ -347,7 +394,7 @@ describe('tail: three nodes', () => {
     },
   );
 
-  test('tail: fails over to a node that was down at the start, and resumes above the low watermark', async () => {
+  test('tail: fails over to a node that was down at the start, and repeats nothing from before it', async () => {
     await using cluster = await BareCluster.start();
     const [serving, next] = orderOf(cluster);
     await using writer = clientOf(cluster);
@@ -357,8 +404,7 @@ describe('tail: three nodes', () => {
     await cluster.stop(next);
     await using client = clientOf(cluster);
     const { tail, first } = await started(linesOf(client));
-    expect(first?.cursor).toMatchObject({ node: serving, others: [expect.anything()] });
-    expect(first?.cursor.lowWater).toBeGreaterThanOrEqual(5);
+    expect(cursorOf(first).places).toHaveLength(2);
     await append(linesOf(writer), numbers(6, 8));
     await cluster.start(next);
     await cluster.allSeen();
@@ -381,7 +427,7 @@ describe('tail: three nodes', () => {
     await using writer = clientOf(cluster);
     const [serving] = orderOf(cluster);
     const { tail, first } = await started(linesOf(client));
-    const before = new Map(first?.cursor.others.map(({ node, arrival }) => [node, arrival]));
+    const before = new Map(cursorOf(first).places.map(({ store, arrival }) => [store, arrival]));
     const seen: TailedRecord<string>[] = [];
     const consumed = consume(tail, (record) => {
       seen.push(record);
@@ -391,10 +437,10 @@ describe('tail: three nodes', () => {
       'the places at the other nodes to move up',
       async () => {
         await linesOf(writer).append('between');
-        return seen.at(-1)?.cursor.others ?? [];
+        return cursorOf(seen.at(-1)).places.slice(1);
       },
       (others) =>
-        others.length === 2 && others.every(({ node, arrival }) => arrival > (before.get(node) ?? 0)),
+        others.length === 2 && others.every(({ store, arrival }) => arrival > (before.get(store) ?? 0)),
     );
     await cluster.stop(serving);
     await append(linesOf(writer), ['last']);
@@ -410,50 +456,53 @@ describe('tail: three nodes', () => {
     const writers = Array.from({ length: 8 }, async (_, i) => {
       while (!isDone) await lines.put(`key ${i % 3}`, 'value');
     });
-    const marks = new Set<number>();
-    await consume(lines.tail({ from: 'start' }), ({ cursor }) => marks.add(cursor.lowWater).size > 4);
+    const arrivals = new Map<number, Set<number>>();
+    await consume(lines.tail({ from: 'start' }), (record) => {
+      for (const { store, arrival } of cursorOf(record).places)
+        arrivals.set(store, (arrivals.get(store) ?? new Set<number>()).add(arrival));
+      return arrivals.size === 3 && arrivals.values().every(({ size }) => size > 4);
+    });
     isDone = true;
     await Promise.all(writers);
-    expect([...marks]).toEqual([...marks].sort((a, b) => a - b));
+    for (const own of arrivals.values()) expect([...own]).toEqual([...own].sort((a, b) => a - b));
   });
 
   test('tail: a cursor resumes on another node when its original node is down', async () => {
     await using cluster = await BareCluster.start();
     const [serving] = orderOf(cluster);
-    let cursor: TailCursor;
+    let cursor: TailCursor | undefined;
+    let store: number | undefined;
     {
       await using client = clientOf(cluster);
       const { tail, first } = await started(linesOf(client));
-      cursor = kept(first);
+      cursor = first?.cursor;
+      store = servingStoreOf(first);
       await tail.return();
-      expect(cursor).toMatchObject({ node: serving });
-      expect(cursor.others).toHaveLength(2);
     }
     await cluster.stop(serving);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(1, 5));
     const seen = new Set<string | undefined>();
-    for await (const { value } of lines.tail({ from: cursor })) {
-      seen.add(value);
-      if (value === 'line 5') break;
+    for await (const record of lines.tail({ from: cursor })) {
+      seen.add(record.value);
+      expect(servingStoreOf(record)).not.toBe(store);
+      if (record.value === 'line 5') break;
     }
     expect(numbers(1, 5).filter((line) => !seen.has(line))).toEqual([]);
   });
 
-  test('tail: a node that is not a replica returns the replica set (n=3, replicas=1)', async () => {
+  test('tail: a node that is not a replica passes the tail on (n=3, replicas=1)', async () => {
     await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
     await using client = clientOf(cluster);
-    const [replica, other] = orderOf(cluster);
+    const [, other] = orderOf(cluster);
     await linesOf(client).append('line 1');
     const connection = new Connection<NodeCalls>({ url: cluster.urlOf(other) });
     try {
       await connection.waitUntilOpen(5000);
-      const pages = itemsOf((how) => connection.call.batches.tail.subscribe({ partition: 'lines' }, how));
-      await expect(pages.next()).rejects.toMatchObject({
-        code: 'NOT_REPLICA',
-        details: { primaries: [replica] },
-      });
+      const request = { partition: 'lines', cursor: AT_START };
+      const pages = itemsOf<FollowPage>((how) => connection.call.batches.follow.subscribe(request, how));
+      for await (const { records } of pages) if (records > 0) break;
     } finally {
       connection.close();
     }

@@ -1,6 +1,8 @@
 // Tails and consumers that begin at a time.
+
 import type { ConsumeOptions } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { parseCursor } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
 
 test('start at a time: tails and consumers get the records written since, also after they resume', async () => {
@@ -27,7 +29,8 @@ test('start at a time: tails and consumers get the records written since, also a
 
   const tail = partition.tail({ from: b });
   const { value: first } = await tail.next();
-  expect(first).toMatchObject({ value: 'b', cursor: { sinceMs: b.getTime() } });
+  expect(first).toMatchObject({ value: 'b' });
+  expect(parseCursor('p', first?.cursor).sinceMs).toBe(b.getTime());
   const resumed = partition.tail({ from: first?.cursor });
   expect((await resumed.next()).value).toMatchObject({ value: 'c' });
   await Promise.all([tail.return(), resumed.return()]);

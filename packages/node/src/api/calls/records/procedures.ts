@@ -151,6 +151,8 @@ const APPEND_ERRORS: readonly ErrorCode[] = [
 /** Makes a write safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();
 
+const FROM_WANTED = 'expected start, end, now, a cursor, a version, or a time such as 2026-11-24T12:00:00Z';
+
 export const records = {
   append: mutation({
     at: 'POST /api/write',
@@ -378,8 +380,8 @@ export const records = {
        * delivers the records that were written then or later.
        */
       from: z
-        .union([z.string().regex(/^\d+[-.](?=.*[a-zA-Z]|\d{13}$)[\w.-]{13,2000}$/), Position], {
-          error: 'expected start, end, now, a cursor, a version, or a time such as 2026-11-24T12:00:00Z',
+        .union([z.string().regex(/^\d+[-.](?=.*[a-zA-Z]|\d{13}$)[\w.-]{13,2000}$/, FROM_WANTED), Position], {
+          error: FROM_WANTED,
         })
         .default('end'),
       /** Delivers only the records that match this filter, each with its `eventTimeMs`. */

@@ -7,6 +7,7 @@ import type { FollowPage } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
 import { ResponseBudget } from '../../../src/api/overload/response-budget.ts';
 import { TailPacer } from '../../../src/api/overload/tail-pacer.ts';
+import { FORWARDED_BYTES } from '../../../src/replica/tails/tail-service.ts';
 
 const MB = 1_000_000;
 const PAGES = [1, 2, 3, 4, 5];
@@ -15,7 +16,7 @@ const PAGES = [1, 2, 3, 4, 5];
 function server() {
   const state = { nowMs: 0, openSources: 0, sentPages: 0, disconnected: 0 };
   const budget = new ResponseBudget({ now: () => state.nowMs }, 4 * MB);
-  const pacer = new TailPacer(systemRuntime, 4 * MB);
+  const pacer = new TailPacer(systemRuntime, 4 * MB + 2 * FORWARDED_BYTES);
   const packed = new Uint8Array(MB);
   async function* pagesAfter(last: number): AsyncGenerator<FollowPage> {
     state.openSources++;

@@ -1,7 +1,9 @@
 // A tail's replica compares itself with a majority: order while nodes catch up, missed writes, and the cost of waiting.
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient, textCodec } from '@mendlog/client';
-import { preferenceList } from '@mendlog/core';
+import { decodeFrame, decodeItems, preferenceList } from '@mendlog/core';
+import { itemsOf } from '@mendlog/transport/items';
+import { AT_START, type FollowPage } from '@mendlog/transport/tail';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
@@ -19,6 +21,22 @@ async function storeOn(cluster: BareCluster, ids: readonly string[], counter: nu
     await cluster.storeOnlyOn(id, [groupOf('lines', [frame(counter, `${counter}/${origin}`, origin)])]);
 }
 
+/** The first values that this very node delivers. */
+function servedBy(cluster: BareCluster, id: string, partition: string, count: number): Promise<unknown[]> {
+  const request = { partition, cursor: AT_START, here: 'even if behind' } as const;
+  const read = () =>
+    cluster.ask(id, async ({ batches }) => {
+      const values: unknown[] = [];
+      for await (const page of itemsOf<FollowPage>((how) => batches.follow.subscribe(request, how))) {
+        for (const item of page.records > 0 ? decodeItems(page.packed) : [])
+          values.push(JSON.parse(Buffer.from(decodeFrame(item).value).toString()));
+        if (values.length >= count) break;
+      }
+      return values;
+    });
+  return soon(`${id} to serve`, read);
+}
+
 test('levelling: a restarted node serves tails in order while its healing is slow', async () => {
   await using cluster = await BareCluster.start(3, { healing: { bytesPerSecondMax: 20_000 } });
   const names = counters(1, 9).map((i) => `chat.${i}`);
@@ -28,13 +46,10 @@ test('levelling: a restarted node serves tails in order while its healing is slo
   await write(0);
   await cluster.stop('n1');
   for (const step of counters(1, 4)) await write(step);
-  const reader = (await cluster.start('n1')).client();
+  await cluster.start('n1');
   await write(5);
-  const stepsOf = async (name: string) => {
-    await using tail = reader.partition<{ step: number }>(name).tail({ from: 'start' });
-    return (await takeUntil(tail, (_, count) => count === 6)).map(({ value }) => value?.step);
-  };
-  expect(await Promise.all(names.map(stepsOf))).toEqual(names.map(() => counters(0, 5)));
+  const served = await Promise.all(names.map((name) => servedBy(cluster, 'n1', name, 6)));
+  expect(served).toMatchObject(names.map(() => counters(0, 5).map((step) => ({ step }))));
 });
 
 test('levelling: tails get the order of a scan after restarts under writes (records=3000 each)', async () => {
@@ -56,8 +71,7 @@ test('levelling: tails get the order of a scan after restarts under writes (reco
     do await lines.append(++count);
     while (!isBack);
     await back;
-    await using fresh = cluster.node(id).client().partition('lines').tail({ from: 'start' });
-    expect(await valuesUntil(fresh, count)).toEqual(counters(1, count));
+    expect(await servedBy(cluster, id, 'lines', count)).toEqual(counters(1, count));
   }
   await lines.append(0);
   expect(await followed).toEqual([...counters(1, count), 0]);

@@ -36,7 +36,7 @@ test('pattern tail: starts at its call or at a time, and refuses other starts', 
   const log = client.partition('chat.1');
   const { version } = await log.append('before');
   const { timeMs = 0 } = (await log.read(version)) ?? {};
-  await expect.poll(Date.now).toBeGreaterThan(timeMs + 1000);
+  await expect.poll(Date.now, { timeout: 5000 }).toBeGreaterThan(timeMs + 1000);
   await using fromCall = client.tail('chat.*');
   await log.append('after');
   await using fromTime = client.tail('chat.*', { from: new Date(timeMs + 1) });

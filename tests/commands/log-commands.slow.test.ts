@@ -347,19 +347,13 @@ describe('query', () => {
     ]);
   });
 
-  test('query -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
+  test('query -f: starts with at most 10,000 matches', async () => {
     await client.partition('long').appendAll(Array.from({ length: 10_005 }, (_, i) => i));
     await using follower = startScript('mendlog query long -f --format bytes');
     await expect.poll(() => follower.stdout.endsWith('\n10004\n'), { timeout: 30_000 }).toBe(true);
     expect(follower.stdout.trimEnd().split('\n')).toHaveLength(10_000);
     follower.killGroup('SIGINT');
     expect((await follower.ended).stderr).toContain('starting with the latest 10000 matches');
-
-    await Promise.all(Array.from({ length: 257 }, (_, i) => client.partition(`many-${i}`).append(i)));
-    expect(await runMendlog(['query', 'many-*', '-f'], { env })).toMatchObject({
-      status: 1,
-      stderr: expect.stringContaining('257 partitions match, but at most 256 can be followed'),
-    });
   });
 
   test('query -f: a pattern skips a partition that the token may only append to', async () => {

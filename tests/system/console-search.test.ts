@@ -394,6 +394,15 @@ test.each(['', '_time:100y', '* | fields _message'])(
   },
 );
 
+test('search: following covers 130 partitions, and one that is created later', async () => {
+  await using client = createClient({ nodes: [node.url] });
+  await Promise.all(range(101, 230).map((i) => client.partition(`wide-${i}`).append(request(i))));
+  await using page = await search({ partition: 'wide-*', follow: '1' });
+  await page.getByText(FOLLOWING).waitFor();
+  await write('wide-new', [request(7)]);
+  await texts(page, '[data-index="0"]').toEqual([expect.stringContaining('done r7')]);
+});
+
 test('search: following drops what is removed, and keeps the other rows of a table', async () => {
   await using client = createClient({ nodes: [node.url] });
   const removed = client.partition('removed');

@@ -13,7 +13,7 @@ import {
   readLevel,
   writeLevel,
 } from './shared-flags.ts';
-import { integerFrom, pastTimeMs } from './value-parsers.ts';
+import { integerFrom, pastTimeMs, tailStart } from './value-parsers.ts';
 
 const CONDITION_NOTE = '(serial partitions only; exits with 5 if false)';
 
@@ -147,13 +147,19 @@ export function addReadCommands(program: Command): void {
     );
 
   clusterCommand(program, 'tail')
-    .argument('<partition>', 'name of the partition')
+    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
     .description('print the last records')
-    .option('-n, --lines <n>', 'number of records', integerFrom(0, 1_000_000), 10)
+    .option('-n, --lines <n>', 'number of records in all', integerFrom(0, 1_000_000), 10)
     .option('-f, --follow', 'keep printing new records until Ctrl-C')
+    .addOption(
+      new Option('--from <position>', 'follow from a cursor of --json, a version, a time, an age, or start')
+        .argParser(tailStart)
+        .conflicts('lines')
+        .implies({ follow: true }),
+    )
     .option('--raw', 'print only the values, unquoted')
     .addOption(outputFormat())
-    .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs'))
+    .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs', "mendlog tail 'log*'"))
     .action((name, options) =>
       exec(async (signal) => (await import('../records/tail.ts')).runTail(name, options, signal)),
     );

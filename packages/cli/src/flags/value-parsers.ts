@@ -90,6 +90,11 @@ export function pastTimeMs(text: string): number {
   return timeMs;
 }
 
+/** Parses a time or an age. Anything else is left for the client to check, as a cursor or a version. */
+export function tailStart(text: string): Date | string {
+  return DURATION.test(text) || ISO_TIME.test(text) ? new Date(pastTimeMs(text)) : text;
+}
+
 const SIZES = { '': 1, K: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 } as const;
 
 /** Parses a size such as `1000000`, `500M`, `2GB` or `2GiB` into bytes. All units are powers of 1,024. */

@@ -7,7 +7,8 @@
  *   --raw        the value alone, unquoted
  *   --format     the value alone, as stored
  *
- * A search hit also has its partition and event time: last in a pipe, first on a terminal.
+ * A search hit also has its partition and event time: last in a pipe, first on a terminal. So has a record of
+ * a tail over several partitions, without an event time.
  */
 import { OutputLines } from '../terminal/output-lines.ts';
 import { safeJson, safeText } from '../terminal/terminal-text.ts';
@@ -21,29 +22,37 @@ export interface PrintedRecord {
   readonly key?: string;
   /** The stored value, or undefined if the record is the deletion of a key. */
   readonly value?: Uint8Array;
-  readonly partition?: string;
+  readonly partition?: string | undefined;
   readonly eventTimeMs?: number;
+  /** What `tail --from` takes to continue. JSON has it as `cursor`. */
+  readonly resumeAt?: string;
 }
 
 export interface RecordFormat {
   readonly json?: boolean;
   readonly raw?: boolean;
   readonly format?: 'bytes';
+  /** Puts the partition and a tab before a value that is printed alone. */
+  readonly labelsValues?: boolean;
 }
 
 export class RecordPrinter {
   readonly #lines: OutputLines;
   readonly #lineOf: (record: PrintedRecord) => string | Uint8Array;
 
-  constructor({ json = false, raw = false, format }: RecordFormat, signal: AbortSignal) {
+  constructor({ json = false, raw = false, format, labelsValues }: RecordFormat, signal: AbortSignal) {
     this.#lines = new OutputLines(signal);
     const { isTTY } = process.stdout;
+    const alone =
+      (shown: (value: Uint8Array) => string | Uint8Array) =>
+      ({ partition, value = NO_VALUE }: PrintedRecord) =>
+        labelsValues
+          ? Buffer.concat([`${partition}\t`, shown(value)].map((part) => Buffer.from(part)))
+          : shown(value);
     if (json) this.#lineOf = jsonLine;
-    else if (format === 'bytes')
-      this.#lineOf = ({ value = NO_VALUE }) => (isTTY ? storedForPerson(value) : value);
+    else if (format === 'bytes') this.#lineOf = alone((value) => (isTTY ? storedForPerson(value) : value));
     else if (raw)
-      this.#lineOf = ({ value = NO_VALUE }) =>
-        isTTY ? valueForPerson(lineIn(value) ?? value) : rawValue(value);
+      this.#lineOf = alone((value) => (isTTY ? valueForPerson(lineIn(value) ?? value) : rawValue(value)));
     else this.#lineOf = isTTY ? lineForPerson : tabbedLine;
   }
 
@@ -58,9 +67,10 @@ export class RecordPrinter {
 
 const NO_VALUE = new Uint8Array(0);
 
-function jsonLine({ partition, version, id, timeMs, eventTimeMs, key, value }: PrintedRecord): string {
+function jsonLine(record: PrintedRecord): string {
+  const { partition, version, id, timeMs, eventTimeMs, key, value, resumeAt: cursor } = record;
   const eventTime = eventTimeMs === undefined ? undefined : isoTime(eventTimeMs);
-  const fields = JSON.stringify({ partition, version, id, time: isoTime(timeMs), eventTime, key });
+  const fields = JSON.stringify({ partition, version, id, time: isoTime(timeMs), eventTime, key, cursor });
   return `${safeJson(fields).slice(0, -1)},${valueMember(value)}}`;
 }
 
@@ -70,16 +80,9 @@ function valueMember(value: Uint8Array | undefined): string {
   return 'base64' in shown ? `"base64":"${shown.base64}"` : `"value":${shown.json}`;
 }
 
-function tabbedLine({
-  version,
-  timeMs,
-  key = '',
-  value,
-  partition,
-  eventTimeMs = timeMs,
-}: PrintedRecord): string {
+function tabbedLine({ version, timeMs, key = '', value, partition, eventTimeMs }: PrintedRecord): string {
   const columns = [version, isoTime(timeMs), safeJson(JSON.stringify(key)).slice(1, -1)];
-  const hit = partition === undefined ? [] : [partition, isoTime(eventTimeMs)];
+  const hit = [partition ?? [], eventTimeMs === undefined ? [] : isoTime(eventTimeMs)].flat();
   return [...columns, value === undefined ? '' : tabbedValue(value), ...hit].join('\t');
 }
 

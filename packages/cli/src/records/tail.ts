@@ -1,61 +1,78 @@
-/** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
+/** `mendlog tail`: prints the last records of some partitions and, with -f, follows new ones. */
 
-import { bytesCodec, type Partition } from '@mendlog/client';
-import { RecentVersions } from '@mendlog/core';
+import { bytesCodec, type Client } from '@mendlog/client';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
-import { requirePartition } from '../connection/require-partition.ts';
-import { REPORTING_MISSES } from './missed-records.ts';
+import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
+import { newRecords, onlyName } from './new-records.ts';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.ts';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly lines: number;
   readonly follow?: boolean;
+  readonly from?: string | Date;
 }
 
-/**
- * How many printed versions are remembered, to drop duplicates. A failover repeats at most a second of records, and no
- * terminal prints this many in a second.
- */
-const REMEMBERED_MAX = 500_000;
-
 export async function runTail(
-  name: string,
+  names: string,
   options: TailCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
+  const { lines: limit, follow, from } = options;
+  const patterns = patternsOf(names);
+  const name = onlyName(patterns);
+  const isOne = name !== undefined;
   await using cluster = await connectCluster(options, signal);
-  const lines = new RecordPrinter(options, signal);
-  const partition = cluster.client.partition(name, { codec: bytesCodec });
-  if (options.follow !== true) {
-    const last = await lastOf(partition, options.lines, signal);
-    if (last.length === 0) await requirePartition(partition, signal);
-    for (const record of last) await lines.print(record);
-    await lines.end();
-    return 0;
+  const { client } = cluster;
+  const lines = new RecordPrinter({ ...options, labelsValues: !isOne }, signal);
+  const print = (record: PrintedRecord, resumeAt: string) =>
+    lines.print({ ...record, partition: isOne ? undefined : record.partition, resumeAt });
+  const tail = follow ? newRecords(client, patterns, { from, signal }) : [];
+  const printed = new Set<string>();
+  if (from === undefined) {
+    const found = isOne ? [name] : await existing(client, patterns, signal);
+    const last = await lastOf(client, found, { limit, signal });
+    if (isOne && last.length === 0 && !(await client.partition(name).details({ signal }))) found.pop();
+    if (follow && found.length === 0)
+      process.stderr.write(`there is no partition ${patterns.join(' or ')} yet; waiting for records\n`);
+    else expectPartitions(patterns, found);
+    for (const record of last) {
+      if (follow) printed.add(`${record.partition} ${record.version}`);
+      // A record that was not tailed has no cursor, but --from also takes these.
+      await print(record, isOne ? record.version : new Date(record.timeMs).toISOString());
+    }
   }
-  // Subscribe before reading the last records, so that none is missed in between.
-  const { promise: hasBegun, resolve: begun } = Promise.withResolvers<void>();
-  const tail = partition.tail({ ...REPORTING_MISSES, signal, onBegin: begun });
-  let next = tail.next();
-  await Promise.race([hasBegun, next]);
-  const last = await lastOf(partition, options.lines, signal);
-  if (last.length === 0 && (await partition.details({ signal })) === undefined)
-    process.stderr.write(`there is no partition ${name} yet; waiting for records\n`);
-  for (const record of last) await lines.print(record);
-  const printed = new RecentVersions(Math.max(last.length, REMEMBERED_MAX));
-  for (const { version } of last) printed.add(version);
-  for (; ; next = tail.next()) {
-    const { value } = await next;
-    if (value === undefined) return 0;
-    if (printed.add(value.version)) await lines.print(value);
-  }
+  for await (const record of tail)
+    if (!printed.has(`${record.partition} ${record.version}`)) await print(record, record.cursor);
+  await lines.end();
+  return 0;
 }
 
-/** Returns the last records in version order. */
-async function lastOf(
-  partition: Partition<Uint8Array>,
-  limit: number,
+/** Returns the partitions that match and that the token may read. */
+async function existing(
+  client: Client,
+  patterns: readonly string[],
   signal: AbortSignal,
+): Promise<string[]> {
+  // An empty period opens no block.
+  const { partitions } = await client.query(patterns, '*', { fromTimeMs: 1, toTimeMs: 0, limit: 1, signal });
+  return [...partitions];
+}
+
+/** Returns the last records of all partitions together, by their write times. Those of one partition are in order. */
+async function lastOf(
+  client: Client,
+  partitions: readonly string[],
+  { limit, signal }: { readonly limit: number; readonly signal: AbortSignal },
 ): Promise<PrintedRecord[]> {
-  return (await Array.fromAsync(partition.scan({ reverse: true, limit, signal }))).reverse();
+  const newest: { readonly record: PrintedRecord; readonly rankMs: number }[] = [];
+  for (const partition of partitions) {
+    const records = client.partition(partition, { codec: bytesCodec }).scan({ reverse: true, limit, signal });
+    let rankMs = Number.POSITIVE_INFINITY;
+    for await (const record of records) {
+      rankMs = Math.min(rankMs, record.timeMs);
+      newest.push({ record: { ...record, partition }, rankMs });
+    }
+    newest.sort((a, b) => b.rankMs - a.rankMs).splice(limit);
+  }
+  return newest.map(({ record }) => record).reverse();
 }

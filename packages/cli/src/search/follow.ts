@@ -4,12 +4,12 @@
  * deliver is printed once.
  */
 import type { Client } from '@mendlog/client';
-import { encodeFrame, packItems, parseRecordId, RecentVersions, VERSION_LOWEST } from '@mendlog/core';
+import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { cachedReadings, planQuery, type QueryRow } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { newRecords } from '../records/new-records.ts';
 import type { PrintedRecord } from '../records/print-records.ts';
 import { warn } from '../terminal/standard-error.ts';
-import { PartitionTails } from './partition-tails.ts';
 
 export interface FollowOptions {
   readonly patterns: readonly string[];
@@ -39,8 +39,6 @@ interface Source<Item> {
 /** Limits on the earlier matches. A search returns the newest first, so they are held in memory to reverse them. */
 const HISTORY_RECORDS_MAX = 10_000;
 const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
-/** How many printed records are remembered, to drop duplicates. A failover repeats at most a second of records. */
-const REMEMBERED_MAX = 500_000;
 
 /**
  * Yields the earlier matches as one batch, and then each new match. Ends only by throwing, such as the signal's reason.
@@ -57,24 +55,21 @@ export async function* follow<Item>(
     () => performance.now(),
     (partition) => client.partition(partition).details({ signal }),
   );
-  using tails = new PartitionTails(client, patterns, signal);
-  await tails.begin();
+  const tail = newRecords(client, patterns, { signal });
   const history = await historyOf(source.newest(Math.min(limit, HISTORY_RECORDS_MAX + 1)));
   // The earlier matches are remembered without a time limit, because one partition's tail may be far behind the others.
   const inHistory = new Set(history.map(({ partition, version }) => `${partition} ${version}`));
   yield history.splice(0).map(({ item }) => item);
-  const printed = new RecentVersions(REMEMBERED_MAX);
-  for await (const { partition, record } of tails.records()) {
-    const { value, timeMs, version } = record;
-    if (value === undefined) continue;
+  for await (const record of tail) {
+    const { partition, value, timeMs, version } = record;
+    if (value === undefined || inHistory.has(`${partition} ${version}`)) continue;
     const frame = encodeFrame({ version: { ...VERSION_LOWEST, ...parseRecordId(version) }, timeMs, value });
     const [frames, reading] = [packItems(partition, [frame]), await readingOf(partition)];
     const [eventTimeMs] = plan.on(partition, reading).match(frames, { window }).timesMs;
     if (eventTimeMs === undefined) continue;
     const row = () => plan.rows(frames, reading).rows[0];
-    const item = source.itemOf({ record: { ...record, partition, eventTimeMs }, row });
-    const id = `${partition} ${version}`;
-    if (item !== undefined && !inHistory.has(id) && printed.add(id)) yield [item];
+    const item = source.itemOf({ record: { ...record, eventTimeMs }, row });
+    if (item !== undefined) yield [item];
   }
 }
 

@@ -1,10 +1,10 @@
-/** Parses and checks the partition argument of `search` and `query`. */
+/** Parses and checks the partition argument of `query`, `alert` and `tail`. */
 
 import { MendlogError } from '@mendlog/core';
 import { listed } from '../flags/value-parsers.ts';
 import { warn } from '../terminal/standard-error.ts';
 
-export function patternsOf(names: string, query: string): readonly string[] {
+export function patternsOf(names: string, query?: string): readonly string[] {
   const patterns = listed(names);
   if (patterns.length === 0)
     throw new MendlogError('BAD_REQUEST', "no partition is given: name one, or use '*' for all");

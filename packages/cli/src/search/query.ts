@@ -63,7 +63,7 @@ export async function runQuery(
   if (format === 'bytes' && json)
     throw new MendlogError('BAD_REQUEST', '--format bytes cannot be used with --json');
   const patterns = patternsOf(names, typed);
-  await using cluster = await connectCluster(options, signal);
+  await using cluster = await connectCluster(options, signal, { consistency });
 
   async function* pages(client: Client, total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
     const warnings = new PageWarnings();

@@ -17,8 +17,6 @@ export const QUERY_LIMITS = {
   contextLinesMax: 500,
   /** Fields, keys or functions in one list of a pipe. */
   listMax: 32,
-  /** Partitions that one tail of a query follows. */
-  followedMax: 128,
 } as const;
 
 /** A node of the syntax tree. An `and` without operands matches every record. */

@@ -2,15 +2,16 @@
  * Follows all partitions that match some patterns. The nodes report which have changed, and each of those is read until
  * it has caught up. The partitions' cursors are only in memory, so another process resumes by time.
  */
-import { MendlogError } from '@mendlog/core';
+import { lruCache, MendlogError } from '@mendlog/core';
 import { AT_END, atTime, type Cursor } from './cursor.ts';
+import { DeliveredRuns } from './delivered-runs.ts';
 import { Funnel } from './funnel.ts';
 import { Outage } from './outage.ts';
 import { type TailedFrame, type TailSettings, tailPages } from './tail.ts';
 import { type Change, mergeChanges, type TailSource } from './tail-messages.ts';
 
 /** `from` must be a time, at which each partition begins. */
-export interface PatternTailSettings extends Omit<TailSettings, 'isWanted' | 'onBegin'> {
+export interface PatternTailSettings extends Omit<TailSettings, 'isWanted' | 'delivered' | 'onBegin'> {
   /** Called once the nodes report their changes. */
   readonly onBegin?: (() => void) | undefined;
 }
@@ -29,6 +30,8 @@ interface Due extends Change {
 }
 
 const CONCURRENCY = 16;
+/** In how many partitions the repeats after a failover are hidden. Only those written just before it have any. */
+const REMEMBERED_MAX = 1024;
 /** How much older than its report a record may be: a write's timeout, and the time to notice a dead node. */
 const SLACK_MS = 10_000;
 
@@ -53,6 +56,7 @@ class PatternTail {
   readonly #settings: PatternTailSettings;
   readonly #funnel: Funnel<PatternPage>;
   readonly #read = new Map<string, { readonly cursor: Cursor; readonly state: string | undefined }>();
+  readonly #delivered = lruCache<string, DeliveredRuns>(REMEMBERED_MAX);
   /** The partitions that wait to be read, oldest first. */
   readonly #due = new Map<string, Due>();
   readonly #reading = new Map<string, Due>();
@@ -122,7 +126,9 @@ class PatternTail {
 
   async #catchUp({ partition, trimmedTo }: Due): Promise<void> {
     const from = this.#read.get(partition)?.cursor ?? { ...atTime(this.#startMs), trimmedTo };
-    const settings = { ...this.#settings, from, onBegin: undefined };
+    const delivered = this.#delivered.get(partition) ?? new DeliveredRuns();
+    this.#delivered.set(partition, delivered);
+    const settings = { ...this.#settings, from, delivered, onBegin: undefined };
     for await (const { records, cursor, isCaughtUp, state } of tailPages(this.#source, partition, settings)) {
       await this.#funnel.offer({ partition, records, cursor: this.#cursor() });
       if (!isCaughtUp) continue;

@@ -31,6 +31,8 @@ export interface TailSettings extends OutageSettings, Pick<FollowRequest, 'consi
   /** Skips the records written before this time. */
   readonly sinceMs?: number | undefined;
   readonly isWanted?: ((frame: Uint8Array) => boolean) | undefined;
+  /** What earlier tails of the partition have delivered. */
+  readonly delivered?: DeliveredRuns | undefined;
   readonly onBegin?: ((beginning: TailBeginning) => void) | undefined;
   /** Called with each gap, and the highest counter that the tail had reached. */
   readonly onGap: (gap: TailGap, reachedTo: number) => void;
@@ -52,8 +54,8 @@ export async function* tailPages(
   partition: string,
   settings: TailSettings,
 ): AsyncGenerator<TailedPage, never, undefined> {
-  const { consistency, signal, onGap, onLost } = settings;
-  const [outage, delivered] = [new Outage(source, partition, settings), new DeliveredRuns()];
+  const { consistency, signal, onGap, onLost, delivered = new DeliveredRuns() } = settings;
+  const outage = new Outage(source, partition, settings);
   let { from: cursor, onBegin } = settings;
   for (;;) {
     signal?.throwIfAborted();

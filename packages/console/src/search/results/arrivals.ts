@@ -2,15 +2,7 @@
  * Follows a search by arrival: a new row goes to the top, whatever time it states. Below the arrivals is the first page
  * of the search, which is reloaded regularly so that removed records disappear.
  */
-import {
-  fieldUse,
-  hasField,
-  isAggregate,
-  parsePipeline,
-  QUERY_LIMITS,
-  type QueryRow,
-  splitPipeline,
-} from '@mendlog/query';
+import { fieldUse, hasField, isAggregate, parsePipeline, type QueryRow, splitPipeline } from '@mendlog/query';
 import { authorization } from '../../api.ts';
 import { failureOf } from '../../failure.ts';
 import type { Search } from '../query.ts';
@@ -60,7 +52,6 @@ export class Arrivals {
   /** Shows the rows until the stream ends or falls behind, and resolves to the last. It can then be called again. */
   async follow(run: RunQuery, signal: AbortSignal, show: (list: RowList) => void): Promise<RowList> {
     let first = await this.#reload(run);
-    if (first.partitions.length > QUERY_LIMITS.followedMax) return first;
     let loadedMs = performance.now();
     let delayMsMin = Number.POSITIVE_INFINITY;
     show(this.#above(first));

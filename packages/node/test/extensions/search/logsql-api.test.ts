@@ -14,6 +14,7 @@ interface Options {
   token?: string;
   headers?: object;
   signal?: AbortSignal;
+  api?: 'logsql' | 'console';
 }
 
 const START_MS = 1_798_000_000_000;
@@ -44,9 +45,9 @@ afterAll(async () => {
 function send(
   route: string,
   parameters: object,
-  { url = gateway.urls[0], token = '', headers = {}, signal }: Options = {},
+  { url = gateway.urls[0], token = '', headers = {}, signal, api = 'logsql' }: Options = {},
 ) {
-  return fetch(`${url}/select/logsql/${route}`, {
+  return fetch(`${url}/select/${api}/${route}`, {
     method: 'POST',
     body: new URLSearchParams(parameters as Record<string, string>),
     headers: { ...headers, ...(token && { authorization: `Bearer ${token}` }) },
@@ -207,6 +208,53 @@ test('LogsQL API: a tail follows new partitions, and ends with its token', async
   expect(await rows.ended).toBe('broken');
 });
 
+test('LogsQL API: a tail of 300 partitions counts as one, and shows only what its token may read', async () => {
+  await using small = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, tailsMax: 1 });
+  const { token } = await client.createToken('wide', { prefix: 'wide.', read: ['job-*'], append: ['*'] });
+  const options = { url: small.urls[0], token };
+  const write = (numbers: number[]) =>
+    Promise.all(numbers.map((n) => client.partition(`wide.job-${n}`).append({ n })));
+  const numbers = Array.from({ length: 300 }, (_, n) => n);
+  await write(numbers.slice(0, 150));
+  await client.partition('wide.hidden').append({ n: -1 });
+  using rows = await tail({ query: '* | fields n, partition', start_offset: '1h' }, options);
+  expect(await ask('tail', { query: '*' }, options)).toMatch(/^503 OVERLOADED/);
+  await client.partition('wide.hidden').append({ n: -2 });
+  await write(numbers.slice(150));
+  expect((await rows.until(300)).sort((a, b) => a.n - b.n)).toEqual(
+    numbers.map((n) => ({ n: `${n}`, partition: `job-${n}` })),
+  );
+});
+
+test('LogsQL API: a tail names the partition whose records it has missed', async () => {
+  await using own = await BareCluster.start(1);
+  const [url, writer] = [own.urlOf('n1'), own.client('n1')];
+  const big = writer.partition('big');
+  const response = await send('tail', { query: '* | fields _msg, partition' }, { url });
+  // Unread, these fill the connection's buffers, so the tail falls behind.
+  const outcomes = await big.appendAll(Array(400).fill('x'.repeat(100_000)));
+  await big.trim(outcomes.at(-1)?.id ?? 0);
+  await writer.partition('small').append('hello');
+  const notice = /.*mendlog: records \d+ to 400 were removed.*\n/;
+  let rest = '';
+  for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    rest = rest.slice(-1000) + part;
+    if (notice.test(rest)) break;
+  }
+  expect(JSON.parse(notice.exec(rest)?.[0] ?? '')).toMatchObject({ partition: 'big' });
+});
+
+test("the console's tail: follows a list of patterns, and has a heartbeat", async () => {
+  using lines = await tail({ partition: 'page-*,also', q: 'n:>0 | fields n' }, { api: 'console' });
+  expect(await lines.until(2)).toEqual([[], []]);
+  const { id, version } = await client.partition('page-new').append({ n: 1 });
+  const arrived = await soon('the new line', async () => (await lines.until(0)).flat(), ({ length }) => length > 0);
+  const [timeMs, row] = [expect.any(Number), { n: 1, _partition: 'page-new', _version: version }];
+  expect(arrived).toEqual([{ id, timeMs, eventTimeMs: timeMs, row }]);
+  for (const mistake of [{ partition: 'a b', q: '*' }, { partition: 'a*', q: 'a AND (b' }])
+    expect(await ask('tail', mistake, { api: 'console' })).toMatch(/^400 /);
+});
+
 test('LogsQL API: a tail measures the age of a line when it arrives', async () => {
   using rows = await tail({ query: '{partition="aged"} _time:>1h | fields n' });
   await client.partition('aged').appendAll(['level=info n=1', '2020-01-01T00:00:00Z INFO n=2']);
@@ -250,6 +298,8 @@ test.for<[string, object, string]>([
   ['stats_query_range', { query: '* | fields n | count()', step: '1h' }, '400 .*each step'],
   ['stats_query_range', { query: '* | count()', step: '1ms', start: '1h', end: 'now' }, '413 .*steps'],
   ['tail', { query: '* | limit 1' }, '400 .*cannot have the pipe'],
+  ['tail', { query: 'a:~"("' }, '400 .*regular expression'],
+  ['tail', { query: '{partition="a@b"}' }, '400 .*partition'],
 ])('LogsQL API: %s refuses %j', async ([route, parameters, error]) => {
   expect(await ask(route, parameters)).toMatch(new RegExp(`^${error}`));
 });

@@ -1,6 +1,6 @@
 /** The JSON tail subscription. The process follows the partitions as a client would, on the subscriber's behalf. */
 
-import { MendlogError, packItems } from '@mendlog/core';
+import { formatVersion, frameTimeMs, frameVersion, MendlogError, packItems } from '@mendlog/core';
 import {
   cachedReadings,
   hasAges,
@@ -42,7 +42,7 @@ interface TailRecord extends RecordJson {
   readonly eventTimeNanos?: number | undefined;
 }
 
-/** A record of a tail with `wantsRows`. */
+/** A record of a tail with `wantsRows`, which has its row in place of its value. */
 export type TailRow = TailRecord & { readonly row: QueryRow | undefined };
 
 export interface TailEvent {
@@ -160,18 +160,25 @@ function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): 
   const isAged = hasAges(wantsRows ? parsePipeline(query) : { filter: parseFilter(query), pipes: [] });
   if (isAged && !wantsRows)
     throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
-  const compiled = () => loadMatcher().compilePlan(planQuery(query, { nowMs: runtime.wallMs() }));
-  const first = compiled();
+  const compiled = (nowMs: number) => ({
+    nowMs,
+    plan: loadMatcher().compilePlan(planQuery(query, { nowMs })),
+  });
+  let latest = compiled(runtime.wallMs());
   const readingOf = cachedReadings(
     () => runtime.now(),
     (partition) => service.readingOptions(partition),
   );
   return async (partition, records, cursorOf) => {
     const reading = await readingOf(partition);
-    const [plan, frames] = [isAged ? compiled() : first, records.map(({ frame }) => frame)];
+    const frames = records.map(({ frame }) => frame);
+    // An age is measured after the record was written.
+    if (isAged && frames.some((frame) => frameTimeMs(frame) >= latest.nowMs))
+      latest = compiled(runtime.wallMs());
+    const { plan } = latest;
     const { positions, timesMs, nanos } = plan.on(partition, reading).match(packItems(partition, frames));
     return Array.from(positions, (position, i) => ({
-      ...tailRecordOf(records[position] as TailedFrame, cursorOf),
+      ...tailRecordOf(records[position] as TailedFrame, cursorOf, wantsRows),
       eventTimeMs: timesMs[i] as number,
       ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
       ...(wantsRows && {
@@ -181,7 +188,12 @@ function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): 
   };
 }
 
-function tailRecordOf(tailed: TailedFrame, cursorOf: CursorOf): TailRecord {
-  const record = recordJson(tailed.frame);
+function tailRecordOf(tailed: TailedFrame, cursorOf: CursorOf, omitsValue = false): TailRecord {
+  const record = omitsValue ? withoutValue(tailed.frame) : recordJson(tailed.frame);
   return { ...record, uid: uidOf(tailed.frame, record.version), cursor: cursorOf(tailed) };
+}
+
+function withoutValue(frame: Uint8Array): RecordJson {
+  const version = frameVersion(frame);
+  return { id: version.counter, version: formatVersion(version), timeMs: frameTimeMs(frame) };
 }

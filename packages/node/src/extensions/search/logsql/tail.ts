@@ -3,6 +3,7 @@
 import { isAggregate, type QueryRow } from '@mendlog/query';
 import type { TailEvent } from '../../../api/calls/records/tail-events.ts';
 import type { Exchange } from '../../../api/http/log-body.ts';
+import { patternsIn } from '../procedures.ts';
 import { followPartitions } from './follow-partitions.ts';
 import { invalid, type Parameters } from './parameters.ts';
 import type { LogsqlRequest } from './request.ts';
@@ -15,12 +16,10 @@ export async function sendTail(request: LogsqlRequest): Promise<never> {
   const { text, names, partitions } = request.translate(pipes, 'live');
   return await followPartitions(exchange, {
     text,
-    partition: partitions ?? '*',
-    named: partitions,
+    patterns: partitions ?? ['*'],
     from: startOf(parameters),
-    heartbeat: '',
-    linesOf: (partition, arrived, event) =>
-      [...noticesOf(partition, event), ...arrived.flatMap(({ row }) => (row ? [row] : []))]
+    linesOf: (arrived, event) =>
+      [...noticesOf(event), ...arrived.flatMap(({ row }) => (row ? [row] : []))]
         .map((row) => jsonLine(names.entriesOf(row)))
         .join(''),
   });
@@ -30,10 +29,10 @@ export async function sendTail(request: LogsqlRequest): Promise<never> {
 export async function sendArrivals(exchange: Exchange, parameters: Parameters): Promise<never> {
   return await followPartitions(exchange, {
     text: parameters.required('q'),
-    partition: parameters.required('partition'),
+    patterns: patternsIn(parameters.required('partition')),
     from: startOf(parameters),
     heartbeat: '[]\n',
-    linesOf: (_partition, arrived) => {
+    linesOf: (arrived, { partitionId: _partition }) => {
       const matches = arrived.flatMap(({ id, version, timeMs, eventTimeMs, row }) =>
         row ? { id, timeMs, eventTimeMs, row: { ...row, _partition, _version: version } } : [],
       );
@@ -47,16 +46,20 @@ function startOf(parameters: Parameters): number {
 }
 
 /** The API has no other way to say that records were missed. */
-function noticesOf(partition: string, { gaps, lost = [] }: TailEvent): QueryRow[] {
+function noticesOf({ gaps, lost = [] }: TailEvent): QueryRow[] {
+  const _time = new Date().toISOString();
+  const notice = (_partition: string, text: string): QueryRow => ({
+    _time,
+    _level: 'warn',
+    _partition,
+    _message: `mendlog: ${text}`,
+  });
   return [
     ...gaps
       .filter(({ cause }) => cause !== 'purge')
-      .map(({ from, to }) => `records ${from} to ${to} were removed before this tail reached them`),
-    ...lost.map(({ version }) => `record ${version} has no intact copy`),
-  ].map((notice) => ({
-    _time: new Date().toISOString(),
-    _level: 'warn',
-    _partition: partition,
-    _message: `mendlog: ${notice}`,
-  }));
+      .map(({ partition, from, to }) =>
+        notice(partition, `records ${from} to ${to} were removed before this tail reached them`),
+      ),
+    ...lost.map(({ partition, version }) => notice(partition, `record ${version} has no intact copy`)),
+  ];
 }

@@ -1,0 +1,28 @@
+/** The tail of a command that follows partitions for a person. It says what it has missed, and continues. */
+import { bytesCodec, type Client, type TailedRecord, type TailOptions } from '@mendlog/client';
+
+const REPORTING_MISSES: Pick<TailOptions, 'onGap' | 'onLost'> = {
+  onGap: ({ partition, from, to }) =>
+    process.stderr.write(
+      `records ${from} to ${to} of ${partition} were removed, and may not have been printed\n`,
+    ),
+  onLost: ({ partition, version }) =>
+    process.stderr.write(`record ${version} of ${partition} is corrupt on all replicas, and was skipped\n`),
+};
+
+/** Returns the partition's name, unless several can match. */
+export function onlyName([first, ...others]: readonly string[]): string | undefined {
+  return others.length > 0 || first?.endsWith('*') ? undefined : first;
+}
+
+/** By default, the tail starts at this call, so no record falls between it and a later read. */
+export function newRecords(
+  client: Client,
+  patterns: readonly string[],
+  { from, signal }: Pick<TailOptions, 'from' | 'signal'>,
+): AsyncGenerator<TailedRecord<Uint8Array>> {
+  const [name, options] = [onlyName(patterns), { ...REPORTING_MISSES, from, signal }];
+  return name === undefined
+    ? client.tail(patterns, { ...options, codec: bytesCodec })
+    : client.partition(name, { codec: bytesCodec }).tail(options);
+}

@@ -54,7 +54,23 @@ const MEASURES: Record<string, (site: Site) => Promise<number>> = {
 
   async "a pattern's backlog of 3 records a partition, CPU seconds"(site) {
     await fill(site);
+    await delay(500 * site.seconds);
     return await site.cpuOf(async () => (await consume(site)).stop());
+  },
+
+  async 'the same while they are written, beyond the appends'(site) {
+    const { partitions, cpuOf } = site;
+    await write(site, 'warm');
+    const alone = await cpuOf(() => write(site, 'alone'));
+    let left = 3 * partitions;
+    const handled = Promise.withResolvers<void>();
+    const consumer = await consume(site, ({ length }) => {
+      left -= length;
+      if (left <= 0) handled.resolve();
+    });
+    const together = await cpuOf(() => Promise.all([write(site, NAME), handled.promise]));
+    await consumer.stop();
+    return together - alone;
   },
 
   async 'a pattern finds a new partition, median ms'(site) {
@@ -132,8 +148,20 @@ async function fill({ client, partitions }: Site): Promise<string[]> {
   return names;
 }
 
+/** Appends three records to each of some new partitions, one after another, and to 64 partitions at a time. */
+async function write({ client, partitions }: Site, name: string): Promise<void> {
+  const numbers = Array.from({ length: partitions }).keys();
+  const writer = async (): Promise<void> => {
+    for (const i of numbers) for (let n = 0; n < 3; n++) await client.partition(`${name}.${i}`).append(VALUE);
+  };
+  await Promise.all(Array.from({ length: 64 }, writer));
+}
+
 /** Starts a consumer of the pattern, and resolves once it has caught up. */
-async function consume({ client }: Site, handler = (): void => {}): Promise<{ stop(): Promise<void> }> {
+async function consume(
+  { client }: Site,
+  handler = (_records: unknown[]): void => {},
+): Promise<{ stop(): Promise<void> }> {
   const [stop, caughtUp] = [new AbortController(), Promise.withResolvers<void>()];
   const running = client.consume(`${NAME}.*`, 'projection', handler, {
     signal: stop.signal,

@@ -74,6 +74,7 @@ export class ActiveConsumer {
     const source = tailSourceOf(pool, Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2));
     const pages = tailPages(source, partition, {
       from: term.cursor,
+      firstPages: term.pages,
       sinceMs: term.sinceMs,
       // A drop removes a partition on purpose, so the consumer continues with whatever is written to it later.
       onGap: (gap, reachedTo) =>

@@ -18,6 +18,18 @@ interface PendingCommit extends PromiseWithResolvers<boolean> {
   readonly commit: TurnCommit;
 }
 
+/** A turn that the worker has taken ahead, and has no slot for yet. */
+interface Waiting extends Term {
+  readonly droppedTo: number;
+  readonly takenMs: number;
+}
+
+/**
+ * A worker whose turns are short takes as many ahead as it can start within `ms`, so that they share their calls and
+ * flushes. It gives back one that has waited twice as long.
+ */
+const AHEAD = { ms: 250, max: 256 };
+
 export class ConsumerGroup<Item extends { readonly version: string }> implements TurnHost {
   readonly pool: NodePool;
   readonly outage: LeaseOutage;
@@ -28,6 +40,10 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   readonly #turns = new Map<string, { readonly turn: PartitionTurn; readonly running: Promise<void> }>();
   /** The partitions that are in a turn or whose handler has failed, and so have attempts to count. */
   readonly #deliveries = new Map<string, BatchDelivery<Item>>();
+  readonly #waiting = new Map<string, Waiting>();
+  #slotsUsed = 0;
+  /** A moving average of how long a turn has its slot. */
+  #slotMs = Number.POSITIVE_INFINITY;
   readonly #commits: PendingCommit[] = [];
   /** Aborts the call to the dispatcher that is in flight. */
   #taking = new AbortController();
@@ -81,24 +97,52 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   /** Ends the turns that have had their share, if partitions wait for a slot. */
   review(): void {
-    if (!this.#news.isNeeded || this.signal.aborted) return;
+    if (!(this.#news.isNeeded || this.#waiting.size > 0) || this.signal.aborted) return;
     const nowMs = this.pool.runtime.now();
     for (const { turn } of this.#turns.values()) if (turn.canYield(nowMs)) turn.end();
   }
 
+  finished(slotMs: number): void {
+    this.#slotsUsed--;
+    this.#slotMs = Number.isFinite(this.#slotMs) ? 0.9 * this.#slotMs + 0.1 * slotMs : slotMs;
+    this.#fillSlots();
+  }
+
+  #fillSlots(): void {
+    for (const [partition, waiting] of this.#waiting) {
+      if (this.#slotsUsed >= this.#settings.concurrency || this.signal.aborted) return;
+      this.#waiting.delete(partition);
+      this.#slotsUsed++;
+      this.#begin(partition, waiting);
+    }
+  }
+
   /** Makes one call to the dispatcher, and resolves to whether it was answered. */
   async #take(signal: AbortSignal): Promise<boolean> {
-    const held = [...this.#turns].filter(([, { turn }]) => turn.isHeld);
-    const response = await this.#send({ held: held.map(([partition]) => partition) }, signal).catch(
-      (thrown: unknown) => (signal.aborted ? undefined : this.outage.failed(thrown)),
+    const { runtime } = this.pool;
+    for (const [partition, { takenMs }] of this.#waiting) {
+      if (runtime.now() - takenMs < 2 * AHEAD.ms && !this.signal.aborted) continue;
+      this.#waiting.delete(partition);
+      this.#slotMs = Number.POSITIVE_INFINITY;
+    }
+    const running = [...this.#turns].flatMap(([partition, { turn }]) => (turn.isHeld ? partition : []));
+    const held = [...new Set([...running, ...this.#waiting.keys()])];
+    const response = await this.#send({ held }, signal).catch((thrown: unknown) =>
+      signal.aborted ? undefined : this.outage.failed(thrown),
     );
     if (response === undefined) return signal.aborted;
     const { turns, droppedTo, refused, isCaughtUp, isNeeded } = response;
     const hasJustCaughtUp = isCaughtUp && !this.#news.isCaughtUp;
     [this.outage.isFailing, this.#news] = [false, { isCaughtUp, isNeeded }];
-    for (const [i, [, { turn }]] of held.entries()) if (turn.isHeld) turn.polled(droppedTo[i] ?? null);
+    for (const [i, partition] of held.entries()) {
+      const [dropped = null, { turn } = {}] = [droppedTo[i], this.#turns.get(partition)];
+      if (dropped !== this.#waiting.get(partition)?.droppedTo) this.#waiting.delete(partition);
+      if (turn?.isHeld) turn.polled(dropped);
+    }
     for (const { partition, error } of refused) this.#leaveOut(partition, MendlogError.fromShape(error));
-    for (const { partition, droppedTo: dropped, ...term } of turns) this.#begin(partition, term, dropped);
+    for (const { partition, ...term } of turns)
+      this.#waiting.set(partition, { ...term, takenMs: runtime.now() });
+    this.#fillSlots();
     this.review();
     const { onCaughtUp } = this.#settings;
     if (!hasJustCaughtUp || onCaughtUp === undefined || this.signal.aborted) return true;
@@ -109,7 +153,9 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   #send(fields: { readonly held?: string[]; readonly leaves?: boolean }, signal?: AbortSignal) {
     const { consumer: name, patterns, except, start: from, leaseMs } = this.#settings;
-    const concurrency = this.signal.aborted ? 0 : this.#settings.concurrency;
+    const slots = this.signal.aborted ? 0 : this.#settings.concurrency;
+    const concurrency =
+      slots + Math.min(AHEAD.max, Math.floor((slots * AHEAD.ms) / Math.max(1, this.#slotMs)));
     const input = {
       name,
       owner: this.#owner,
@@ -142,8 +188,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     }
   }
 
-  #begin(partition: string, term: Term, droppedTo: number): void {
-    if (this.signal.aborted) return;
+  #begin(partition: string, { droppedTo, takenMs: _, ...term }: Waiting): void {
     const settings = this.#settingsOf(partition);
     const before = this.#turns.get(partition);
     const delivery = this.#deliveries.getOrInsertComputed(

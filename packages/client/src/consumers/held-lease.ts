@@ -1,7 +1,7 @@
 /** What a process does with the position that it holds, be it a consumer's lease or a turn at a pattern's partition. */
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
-import type { Cursor } from '@mendlog/transport/tail';
+import type { Cursor, FollowPage } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 export interface Progress {
@@ -18,6 +18,8 @@ export interface Term {
   readonly generation: string;
   readonly cursor: Cursor;
   readonly sinceMs?: number | undefined;
+  /** The first pages from the cursor, if they came with the term. */
+  readonly pages?: readonly FollowPage[] | undefined;
 }
 
 /** Reports the first transient error of an outage, and rethrows a permanent one. */

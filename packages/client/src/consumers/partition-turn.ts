@@ -28,6 +28,8 @@ export interface TurnHost {
   commit(commit: TurnCommit): Promise<boolean>;
   /** Called when a turn may be able to end. */
   review(): void;
+  /** Called when a turn leaves its slot, with how long it had that. */
+  finished(slotMs: number): void;
 }
 
 /**
@@ -49,6 +51,7 @@ export class PartitionTurn extends HeldLease {
   #stage: keyof typeof TURN_MS = 'starting';
   #committedMs: number;
   #isReleased = false;
+  #isFinishing = false;
   #isLost = false;
   #reportedBusySinceMs: number | undefined;
   #onPoll = (): void => {};
@@ -78,7 +81,7 @@ export class PartitionTurn extends HeldLease {
 
   /** Whether the turn has had its share, and can end without repeating work. */
   canYield(nowMs: number): boolean {
-    if (this.isEnding || this.#delivery.busySinceMs !== undefined) return false;
+    if (this.isEnding || this.#isFinishing || this.#delivery.busySinceMs !== undefined) return false;
     return this.#delivery.retryAtMs > nowMs || nowMs - this.#beganMs >= TURN_MS[this.#stage];
   }
 
@@ -151,6 +154,10 @@ export class PartitionTurn extends HeldLease {
     const collectMs = this.#stage === 'caught up' ? Math.min(batchWaitMs, TURN_MS.working) : 0;
     const restMs = isLast ? Math.max(collectMs, this.#delivery.retryAtMs - nowMs) : undefined;
     this.#committedMs = nowMs;
+    if (isLast && !this.#isFinishing) {
+      this.#isFinishing = true;
+      this.#host.finished(nowMs - this.#beganMs);
+    }
     const isHeld = await this.#host.commit({ partition, generation, ...progress, restMs });
     this.#isReleased = isLast;
     return isHeld && !this.#isLost;

@@ -28,6 +28,8 @@ export interface TailBeginning {
 export interface TailSettings extends OutageSettings, Pick<FollowRequest, 'consistency'> {
   /** A function is retried like a subscription. */
   readonly from: Cursor | (() => Promise<Cursor>);
+  /** Pages from `from` that are at hand. They are delivered before the tail subscribes. */
+  readonly firstPages?: readonly FollowPage[] | undefined;
   /** Skips the records written before this time. */
   readonly sinceMs?: number | undefined;
   readonly isWanted?: ((frame: Uint8Array) => boolean) | undefined;
@@ -56,14 +58,17 @@ export async function* tailPages(
 ): AsyncGenerator<TailedPage, never, undefined> {
   const { consistency, signal, onGap, onLost, delivered = new DeliveredRuns() } = settings;
   const outage = new Outage(source, partition, settings);
-  let { from: cursor, onBegin } = settings;
+  let { from: cursor, firstPages, onBegin } = settings;
   for (;;) {
     signal?.throwIfAborted();
     // The errors of the callbacks are not those of the subscription.
     let isCallingBack = false;
     try {
       if (typeof cursor === 'function') cursor = await cursor();
-      for await (const page of source.follow({ partition, cursor, consistency }, signal)) {
+      const pages: Iterable<FollowPage> | AsyncIterable<FollowPage> =
+        firstPages ?? source.follow({ partition, cursor, consistency }, signal);
+      firstPages = undefined;
+      for await (const page of pages) {
         isCallingBack = true;
         // A replica that is blocked by corrupt records still sends its first page.
         if (page.records > 0 || page.isCaughtUp || page.lost || onBegin) outage.end();

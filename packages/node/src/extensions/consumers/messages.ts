@@ -3,6 +3,7 @@
 import { type ErrorShape, LIMITS } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX } from '@mendlog/core/extensions';
 import { grantShape, TokenId } from '@mendlog/storage/formats';
+import type { FollowPage } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import {
   ConsumerName,
@@ -14,8 +15,8 @@ import {
 import type { Lease } from './positions.ts';
 
 export const Id = z.string().min(1).max(100);
-/** The most partitions that one process consumes at once. */
-const CONCURRENCY_MAX = 256;
+/** The most partitions that one process holds at once: those that it handles, and those that it has taken ahead. */
+const HELD_MAX = 512;
 
 /** The fields of OriginalCaller. */
 export const CALLER = {
@@ -37,7 +38,8 @@ export const TakeRequest = z.object({
   ...RUNNER,
   patterns: PartitionPatterns,
   except: PartitionPatterns,
-  concurrency: z.int().min(0).max(CONCURRENCY_MAX),
+  /** How many partitions the worker wants to hold. */
+  concurrency: z.int().min(0).max(HELD_MAX),
   /** The partitions at which the worker has a turn. */
   held: z.array(PartitionId).max(LIMITS.rangesMax).readonly(),
   /** What the last response said, so that this call returns when that changes. */
@@ -50,6 +52,8 @@ export type TakeRequest = z.output<typeof TakeRequest>;
 
 export interface Turn extends Lease {
   readonly partition: string;
+  /** The first pages from the cursor, if the backlog is small. They save the worker a subscription. */
+  readonly pages?: readonly FollowPage[] | undefined;
 }
 
 export interface TakeResponse {

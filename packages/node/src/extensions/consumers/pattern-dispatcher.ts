@@ -15,7 +15,6 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
 import type { OriginalCaller } from '../../protocol/identity.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
-import type { Uses } from '../../replica/extension-host.ts';
 import { consumerId, READ_CONSUMERS_MAX, type Selection, type StoredPattern } from './consumer-store.ts';
 import { DuePartitions, unknownChange } from './due-partitions.ts';
 import { storeStarts } from './first-run.ts';
@@ -23,7 +22,7 @@ import type { TakeRequest, TakeResponse } from './messages.ts';
 import { grantTurns, type TurnParts } from './pattern-turns.ts';
 import { refusalOf } from './positions.ts';
 
-export interface DispatcherParts extends Uses<'runtime' | 'records'>, TurnParts {
+export interface DispatcherParts extends TurnParts {
   /** Whether another dispatcher of this node has given the position to a worker. */
   readonly isHeld: (partition: string, name: string) => boolean;
   readonly expectRoom: () => Promise<void>;

@@ -1,15 +1,17 @@
 /** Reads and writes the positions of a pattern's consumer: when a worker gets a turn at a partition, and when it commits. */
+
 import type { MendlogError } from '@mendlog/core';
-import type { Cursor } from '@mendlog/transport/tail';
+import { type Cursor, passedTo } from '@mendlog/transport/tail';
 import type { OriginalCaller } from '../../protocol/identity.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import { type ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.ts';
 import type { DuePartitions } from './due-partitions.ts';
+import { withFirstPages } from './first-pages.ts';
 import { newPosition } from './first-run.ts';
 import type { CommitRequest, TakeRequest, Turn } from './messages.ts';
 import { committed, isAhead, leaseOf, refusalOf } from './positions.ts';
 
-export interface TurnParts extends Uses<'runtime'> {
+export interface TurnParts extends Uses<'runtime' | 'records'> {
   readonly stored: ConsumerStore;
   /** Whether a process that consumes only this partition holds the position. */
   readonly isLeased: (id: string, found: StoredConsumer) => boolean;
@@ -30,6 +32,8 @@ interface Grant {
 
 /** How long a partition rests after its worker was refused it, and while a process of its own consumes it. */
 const REST_MS = { refused: 60_000, leased: 500 };
+/** A backlog of up to this many counters is sent with its turn. */
+const SMALL_BACKLOG = 100;
 
 /** Resolves to the turns at those partitions that have something to handle, and releases the others. */
 export async function grantTurns(parts: TurnParts, partitions: DuePartitions, grant: Grant): Promise<Turn[]> {
@@ -58,14 +62,8 @@ export async function grantTurns(parts: TurnParts, partitions: DuePartitions, gr
       granted.push({ partition, id, progress, trimmedTo, isNew: found === undefined });
     }
   }
-  // A position is stored before it is read from, so that its lag shows, and purges and imports take note of it.
-  const [ignoring] = await Promise.all([
-    ignoresTime(granted.map(({ id, progress }) => [id, progress.cursor])),
-    stored.writeProgress(
-      granted.flatMap(({ id, progress, isNew }) => (isNew ? [[id, progress] as const] : [])),
-    ),
-  ]);
-  return await Promise.all(
+  const ignoring = await ignoresTime(granted.map(({ id, progress }) => [id, progress.cursor]));
+  const turns = await Promise.all(
     granted.map(async ({ partition, progress, trimmedTo }, i) => {
       const isOvertaken =
         trimmedTo > Math.max(progress.position, progress.startsAfter ?? 0, recentDrop(partition));
@@ -73,6 +71,16 @@ export async function grantTurns(parts: TurnParts, partitions: DuePartitions, gr
       return { partition, ...leaseOf(progress, ignoring[i] === true, dropped) };
     }),
   );
+  const isSmall = ({ partition, cursor }: Turn): boolean =>
+    (partitions.holds.get(partition)?.due.head ?? 0) - passedTo(cursor) <= SMALL_BACKLOG;
+  // A position is stored before it is handled, so that its lag shows, and purges and imports take note of it.
+  const [withPages] = await Promise.all([
+    withFirstPages(parts.records.tails, turns, isSmall),
+    stored.writeProgress(
+      granted.flatMap(({ id, progress, isNew }) => (isNew ? [[id, progress] as const] : [])),
+    ),
+  ]);
+  return withPages;
 }
 
 /** Stores a worker's commits. Resolves to whether it still holds each partition. */

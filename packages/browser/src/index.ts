@@ -1,17 +1,14 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
 import {
   checkNames,
+  checkSchema,
   cursorPages,
   eachKeyOnce,
   errorOfCall,
-  exactJson,
   MendlogError,
-  messageOf,
   namesOf,
-  parseExactJson,
-  RecentVersions,
-  refuseGap,
-  refuseLoss,
+  type Schema,
+  type SchemaWithInput,
 } from '@mendlog/core';
 import {
   type AtomicWrite,
@@ -25,18 +22,34 @@ import {
   modifiedValue,
 } from '@mendlog/core/extensions';
 import { type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
-import type { AppRouter, TailEvent } from '@mendlog/node';
+import type { AppRouter } from '@mendlog/node';
 import { AppendOrder } from './append-order.ts';
 import { KeyOrder } from './key-order.ts';
-import { type BrowserRecord, recordOf } from './record.ts';
+import { pause } from './pause.ts';
+import { type BrowserRecord, readOr, rewritable, textOf, typedRecordOf } from './record.ts';
 import { type BrowserSearch, searchOver } from './search.ts';
 import { SocketCaller } from './socket.ts';
+import {
+  type TailedRecord,
+  type TailOptions,
+  type TailPatternOptions,
+  tailOfPartition,
+  tailOfPatterns,
+} from './tail.ts';
 
-export { type ErrorCode, MendlogError } from '@mendlog/core';
+export { type ErrorCode, MendlogError, type Schema, type SchemaWithInput } from '@mendlog/core';
 export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/extensions';
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { BrowserRecord } from './record.ts';
 export type { QueryOptions, SearchHit, SearchOptions } from './search.ts';
+export type {
+  LostRecord,
+  TailBeginning,
+  TailedRecord,
+  TailGap,
+  TailOptions,
+  TailPatternOptions,
+} from './tail.ts';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {
@@ -46,6 +59,12 @@ export interface ClientOptions {
   readonly token?: string | undefined;
   /** How long a read or write waits for its response, in milliseconds. Defaults to 10,000. */
   readonly timeoutMs?: number | undefined;
+}
+
+/** The options of `client.partition()`. */
+export interface ValueOptions<T = unknown> {
+  /** Validates values before they are written, and after they are read. */
+  readonly schema?: Schema<T> | undefined;
 }
 
 /** The acknowledgement of a write. */
@@ -91,36 +110,13 @@ export interface ScanOptions {
   readonly limit?: number | undefined;
   /** Returns the newest record first. */
   readonly reverse?: boolean | undefined;
+  /** Called for each record that the schema refuses, which is skipped. Without this callback, the scan throws MALFORMED. */
+  readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
-
-export interface TailOptions {
-  /** Stops the tail. */
-  readonly signal?: AbortSignal | undefined;
-  /**
-   * Where to start. `end` (default), or its synonym `now`: records written from now on. `start`: all existing records
-   * too. A `Date`: those since then.
-   */
-  readonly from?: 'start' | 'end' | 'now' | Date | undefined;
-  /**
-   * Called when a trim or purge has removed records that the tail had not delivered. Without this callback, the tail
-   * throws RECORDS_MISSED.
-   */
-  readonly onGap?: ((gap: TailGap) => void) | undefined;
-  /** Like `onGap`, for each record of which no replica has an intact copy. */
-  readonly onLost?: ((record: LostRecord) => void) | undefined;
-  /** How long to retry without a connection before throwing. Defaults to 60,000. */
-  readonly patienceMs?: number | undefined;
-  /** The pause before reconnecting, in milliseconds. Defaults to 1000. */
-  readonly everyMs?: number | undefined;
-  /** Called once the tail has started. Records written after that are delivered. */
-  readonly onBegin?: (() => void) | undefined;
-}
-
-export type TailGap = TailEvent['gaps'][number];
-export type LostRecord = NonNullable<TailEvent['lost']>[number];
 
 type Calls = AppRouter['_def']['record']['records'];
 type Output<Name extends keyof Calls> = Calls[Name]['_def']['$types']['output'];
+type Entry = ScanPage['records'][number];
 type ScanPage = Omit<Output<'scan'>, 'partitionId'>;
 
 const OPTION_NAMES = {
@@ -128,23 +124,12 @@ const OPTION_NAMES = {
   append: namesOf<AppendOptions>({ ifHead: true, idempotencyKey: true, signal: true }),
   put: namesOf<PutOptions>({ ifAbsent: true, ifVersion: true, signal: true }),
   writeAll: namesOf<WriteAllOptions>({ idempotencyKey: true, signal: true }),
-  scan: namesOf<ScanOptions>({ from: true, to: true, limit: true, reverse: true }),
-  tail: namesOf<TailOptions>({
-    signal: true,
-    from: true,
-    onGap: true,
-    onLost: true,
-    patienceMs: true,
-    everyMs: true,
-    onBegin: true,
-  }),
+  scan: namesOf<ScanOptions>({ from: true, to: true, limit: true, reverse: true, onUnreadable: true }),
+  partition: namesOf<ValueOptions>({ schema: true }),
   none: new Set<string>(),
 };
 const TIMEOUT_MS = 10_000;
 const PAGE = 500;
-const EVERY_MS = 1000;
-const PATIENCE_MS = 60_000;
-const REMEMBERED_MAX = 20_000;
 const MODIFY_RETRIES: RetryPolicy = {
   budgetAfter: () => ({ sendsMax: 5 }),
   pause: (failures) => pause(50 * 2 ** failures * (1 + Math.random()), undefined),
@@ -158,16 +143,25 @@ interface ClientParts {
   readonly appends: AppendOrder;
 }
 
-/** A handle to one partition, returned by `client.partition()`. Values are stored as JSON. */
-export class BrowserPartition {
+/**
+ * A handle to one partition, returned by `client.partition()`. Values are stored as JSON. `Input` is what a write also
+ * takes, such as a value without its schema's defaults.
+ */
+export class BrowserPartition<T = unknown, Input = T> {
   readonly name: string;
+  readonly #schema: Schema<T> | undefined;
   readonly #caller: SocketCaller;
   readonly #modifier: KeyModifier;
   readonly #order: KeyOrder;
   readonly #appends: AppendOrder;
 
   /** @internal */
-  constructor(name: string, { caller, modifier, order, appends }: ClientParts) {
+  constructor(
+    name: string,
+    { caller, modifier, order, appends }: ClientParts,
+    schema: Schema<T> | undefined,
+  ) {
+    this.#schema = schema;
     this.name = name;
     this.#caller = caller;
     this.#modifier = modifier;
@@ -176,12 +170,12 @@ export class BrowserPartition {
   }
 
   /** Appends a record. A false condition gives CONFLICT. */
-  append(value: unknown, options: AppendOptions = {}): Promise<WriteResult> {
+  append(value: T | Input, options: AppendOptions = {}): Promise<WriteResult> {
     return this.#named('append', () => {
       checkNames('append', options, OPTION_NAMES.append);
       const { idempotencyKey, signal } = options;
       const ifHead = expectedHeadOf(this.name, options);
-      const input = { message: textOf(value), idempotencyKey, ifHead };
+      const input = { message: textOf(value, this.#schema), idempotencyKey, ifHead };
       return this.#appends.run(this.name, idempotencyKey !== undefined, () =>
         this.#write('append', input, signal),
       );
@@ -189,8 +183,10 @@ export class BrowserPartition {
   }
 
   /** Stores a value under a key, replacing the previous record. A false condition gives CONFLICT. */
-  put(key: string, value: unknown, options: PutOptions = {}): Promise<WriteResult> {
-    return this.#named('put', () => this.#writeKey('put', { key, message: textOf(value) }, options));
+  put(key: string, value: T | Input, options: PutOptions = {}): Promise<WriteResult> {
+    return this.#named('put', () =>
+      this.#writeKey('put', { key, message: textOf(value, this.#schema) }, options),
+    );
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. A false condition gives CONFLICT. */
@@ -202,7 +198,7 @@ export class BrowserPartition {
    * Stores puts, deletes and appends all or none, in a partition whose name ends in `@serial`, and returns a result for
    * each. All conditions refer to the state before the call. If one is false, it rejects with CONFLICT.
    */
-  writeAll(writes: readonly AtomicWrite<unknown>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
+  writeAll(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
     return this.#named('writeAll', async () => {
       checkNames('writeAll', options, OPTION_NAMES.writeAll);
       expectSerialPartition(this.name, 'writeAll');
@@ -217,11 +213,12 @@ export class BrowserPartition {
    * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
    * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times, so it
    * should have no side effects. After a lost reply it finds out whether its write was stored, so it counts once.
-   * Rejects with MALFORMED if the stored value is not JSON, or has a number that would be rounded.
+   * Rejects with MALFORMED if the stored value is not JSON, or has a number that would be rounded or a field that
+   * the schema drops.
    */
-  async modify<Result>(
+  async modify<Result extends T | Input>(
     key: string,
-    change: (value: unknown) => Result | PromiseLike<Result>,
+    change: (value: T | undefined) => Result | PromiseLike<Result>,
     options: Record<string, never> = {},
   ): Promise<WriteResult & { readonly value: Result }> {
     await this.#named('modify', async () => {
@@ -230,7 +227,7 @@ export class BrowserPartition {
     });
     return await this.#modifier.run(`${this.name}/${key}`, async (withKey) => {
       const record = await this.#find('get', { key, consistency: 'QUORUM' });
-      const value = modifiedValue(await change(record && rewritable(record)));
+      const value = modifiedValue(await change(record && rewritable(record, this.name, this.#schema)));
       const condition = record === undefined ? { ifAbsent: true } : { ifVersion: record.version };
       const send = async (idempotencyKey: string, isInDoubt: boolean) => {
         try {
@@ -260,17 +257,20 @@ export class BrowserPartition {
   }
 
   /** Returns the current record for a key, or undefined if there is none. */
-  async get(key: string, options: Record<string, never> = {}): Promise<BrowserRecord | undefined> {
+  async get(key: string, options: Record<string, never> = {}): Promise<BrowserRecord<T> | undefined> {
     checkNames('get', options, OPTION_NAMES.none);
     const record = await this.#find('get', { key });
-    return record && recordOf(record);
+    return record && typedRecordOf(record, this.name, this.#schema);
   }
 
   /** Returns the record with this version or counter, or undefined if there is none. */
-  async read(id: string | number, options: Record<string, never> = {}): Promise<BrowserRecord | undefined> {
+  async read(
+    id: string | number,
+    options: Record<string, never> = {},
+  ): Promise<BrowserRecord<T> | undefined> {
     checkNames('read', options, OPTION_NAMES.none);
     const record = await this.#find('read', { id: String(id) });
-    return record && recordOf(record);
+    return record && typedRecordOf(record, this.name, this.#schema);
   }
 
   /**
@@ -278,30 +278,33 @@ export class BrowserPartition {
    * once, and a reverse scan ends with the keys that were written before it reached them. In a serial partition,
    * it is a snapshot instead, and throws CONFLICT if that is lost.
    */
-  async *scan(options: ScanOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
+  async *scan(options: ScanOptions = {}): AsyncGenerator<BrowserRecord<T>, void, undefined> {
     checkNames('scan', options, OPTION_NAMES.scan);
     const { from, to, limit = Number.POSITIVE_INFINITY, reverse: isReverse = false } = options;
     const isWhole = (from ?? to) === undefined && limit === Number.POSITIVE_INFINITY;
     if (limit <= 0) return;
     const first = await this.#page({ from, to, reverse: isReverse, limit: Math.min(limit, PAGE) });
     const pages = this.#scanned(first, options);
-    const whole = { isReverse, keyOf: ({ key }: BrowserRecord) => key, listKeys: () => this.#listed() };
+    const whole = { isReverse, keyOf: ({ key }: Entry) => key, listKeys: () => this.#listed() };
     for await (const page of isWhole && first.head === undefined ? eachKeyOnce(pages, whole) : pages)
-      yield* page;
+      for (const entry of page) {
+        const record = readOr(() => typedRecordOf(entry, this.name, this.#schema), options.onUnreadable);
+        if (record !== undefined) yield record;
+      }
   }
 
-  async *#listed(): AsyncGenerator<BrowserRecord[]> {
+  async *#listed(): AsyncGenerator<Entry[]> {
     for await (const { records } of cursorPages((after) =>
       this.#call('query', 'entries', { after, limit: PAGE }),
     ))
-      yield records.map(recordOf);
+      yield records;
   }
 
-  async *#scanned(first: ScanPage, options: ScanOptions): AsyncGenerator<BrowserRecord[]> {
+  async *#scanned(first: ScanPage, options: ScanOptions): AsyncGenerator<Entry[]> {
     const { from, to, limit = Number.POSITIVE_INFINITY, reverse = false } = options;
     for (let [page, left] = [first, limit]; ;) {
       const live = page.records.filter(({ deleted }) => deleted !== true);
-      yield live.map(recordOf);
+      yield live;
       left -= live.length;
       if (page.next === undefined || left <= 0) return;
       page = await this.#page({ from, to, cursor: page.next, reverse, limit: Math.min(left, PAGE) });
@@ -309,42 +312,11 @@ export class BrowserPartition {
   }
 
   /**
-   * Yields records in arrival order until the signal aborts, and deletes with `deleted: true`. It reconnects
-   * automatically, and skips records that it has recently yielded.
+   * Yields records in order of version until the signal aborts, and deletes with `deleted: true`. It reconnects
+   * automatically, and skips records that it has recently yielded. Throws OVERLOADED if the node has too many tails.
    */
-  async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
-    checkNames('tail', options, OPTION_NAMES.tail);
-    const { signal, from = 'end', everyMs = EVERY_MS, patienceMs = PATIENCE_MS } = options;
-    let reachedTo = 0;
-    const { onBegin, onGap = (gap) => refuseGap(gap, reachedTo), onLost = refuseLoss } = options;
-    const yielded = new RecentVersions(REMEMBERED_MAX);
-    const isOver = () => signal?.aborted === true;
-    let lastEventId: string | undefined;
-    let failingSinceMs: number | undefined;
-    while (!isOver()) {
-      const events = this.#caller.subscribe(
-        'records.tail',
-        { partitionId: this.name, from, lastEventId },
-        signal,
-      );
-      try {
-        for await (const { id, data } of events) {
-          const { records, gaps, lost = [] } = data as TailEvent;
-          if (lastEventId === undefined) onBegin?.();
-          [lastEventId, failingSinceMs] = [id, undefined];
-          for (const gap of gaps) onGap(gap);
-          for (const record of lost) onLost(record);
-          for (const record of records) {
-            reachedTo = Math.max(reachedTo, record.id);
-            if (!isOver() && yielded.add(record.version)) yield recordOf(record);
-          }
-        }
-      } catch (thrown) {
-        failingSinceMs ??= Date.now();
-        if (!isTransient(thrown) || Date.now() - failingSinceMs >= patienceMs) throw thrown;
-        await pause(everyMs, signal);
-      }
-    }
+  tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
+    return tailOfPartition(this.#caller, this.name, this.#schema, options);
   }
 
   async #call<Name extends keyof Calls>(
@@ -367,7 +339,10 @@ export class BrowserPartition {
   }
 
   async #writeAll(writes: readonly AtomicWrite<unknown>[], options: WriteAllOptions): Promise<WriteResult[]> {
-    const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
+    const input = {
+      writes: writes.map((write) => jsonOf(write, this.#schema)),
+      idempotencyKey: options.idempotencyKey,
+    };
     const keys = writes.flatMap((write) =>
       'put' in write ? write.put : 'delete' in write ? write.delete : [],
     );
@@ -423,8 +398,21 @@ export class BrowserPartition {
 
 /** A client that talks to one node or gateway, over a WebSocket or else HTTP. */
 export interface BrowserClient extends BrowserSearch {
-  /** Returns a handle to the partition with this name. */
-  partition(name: string): BrowserPartition;
+  /** Returns a handle to the partition with this name. Pass a `schema` to validate its values. */
+  partition<T = unknown>(name: string): BrowserPartition<T>;
+  partition<T, Input>(
+    name: string,
+    options: { readonly schema: SchemaWithInput<T, Input> },
+  ): BrowserPartition<T, Input>;
+  partition<T>(name: string, options: ValueOptions<T>): BrowserPartition<T>;
+  /**
+   * Like `partition.tail()`, for all partitions that match names or `prefix*` patterns, including those that are created
+   * later. Each partition's records come in order. A record's cursor resumes by time, and repeats about ten seconds.
+   */
+  tail<T = unknown>(
+    partitions: string | readonly string[],
+    options?: TailPatternOptions<T>,
+  ): AsyncGenerator<TailedRecord<T>, void, undefined>;
   /** Closes the connection. */
   close(): void;
 }
@@ -447,56 +435,22 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
   const parts = { caller, modifier, order: new KeyOrder(), appends: new AppendOrder() };
   return {
     ...searchOver(caller),
-    partition(name, options = {}) {
-      // The client for Node.js takes a codec and a schema here, which must not be ignored.
-      checkNames('partition', options, new Set());
-      return new BrowserPartition(name, parts);
+    partition<T>(name: string, options: ValueOptions<T> = {}) {
+      // The client for Node.js also takes a codec here, which must not be ignored.
+      checkNames('partition', options, OPTION_NAMES.partition);
+      if (options.schema !== undefined) checkSchema(options.schema);
+      return new BrowserPartition(name, parts, options.schema);
     },
+    tail: (partitions, options = {}) => tailOfPatterns(caller, [partitions].flat(), options),
     close: () => caller.close(),
   };
 }
 
-function jsonOf(write: AtomicWrite<unknown>): object {
-  if ('append' in write) return { ...write, append: textOf(write.append) };
-  return 'put' in write ? { ...write, value: undefined, message: textOf(write.value) } : write;
-}
-
-function textOf(value: unknown): string {
-  try {
-    return exactJson(value);
-  } catch (cause) {
-    throw new MendlogError('BAD_REQUEST', `the value cannot be stored: ${messageOf(cause)}`, { cause });
-  }
-}
-
-/** Parses a value that is written back. Throws MALFORMED if that would change it. */
-function rewritable({ version, message = '' }: Output<'get'>): unknown {
-  try {
-    return parseExactJson(message);
-  } catch (cause) {
-    throw new MendlogError('MALFORMED', `cannot modify record ${version} as JSON: ${messageOf(cause)}`, {
-      cause,
-    });
-  }
-}
-
-function isTransient(thrown: unknown): boolean {
-  if (!(thrown instanceof MendlogError) || thrown.code === 'CLOSED') return false;
-  return thrown.retryable || thrown.code === 'CONNECTION_LOST' || thrown.details.hookFailed === true;
+function jsonOf(write: AtomicWrite<unknown>, schema: Schema<unknown> | undefined): object {
+  if ('append' in write) return { ...write, append: textOf(write.append, schema) };
+  return 'put' in write ? { ...write, value: undefined, message: textOf(write.value, schema) } : write;
 }
 
 function isNotFound(thrown: unknown): boolean {
   return typeof thrown === 'object' && thrown !== null && Reflect.get(thrown, 'code') === 'NOT_FOUND';
-}
-
-async function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const done = () => {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    signal?.addEventListener('abort', done);
-  });
 }

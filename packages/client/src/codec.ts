@@ -1,7 +1,18 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 import { isDeepStrictEqual, types } from 'node:util';
-import { exactJson, MendlogError, parseExactJson } from '@mendlog/core';
-import { schemaIssues } from './schema-issues.ts';
+import {
+  changedAgain,
+  checkSchema,
+  expectAllFields,
+  jsonTextOf,
+  MendlogError,
+  parseExactJson,
+  parseGiven,
+  parseStored,
+  type Schema,
+} from '@mendlog/core';
+
+export type { Schema, SchemaWithInput } from '@mendlog/core';
 
 /** Converts a partition's values to and from the bytes that are stored. */
 export interface Codec<T, Input = T> {
@@ -9,18 +20,6 @@ export interface Codec<T, Input = T> {
   encode(value: Input): Uint8Array;
   /** Returns the value of stored bytes. Throws if they are invalid. */
   decode(bytes: Uint8Array): T;
-}
-
-/** Validates a value and returns it typed. A zod schema fits this interface. */
-export interface Schema<T> {
-  /** Returns the value if it is valid, and throws otherwise. */
-  parse(value: unknown): T;
-}
-
-/** A schema that also declares the type that it accepts, as zod and other Standard Schema libraries do. */
-export interface SchemaWithInput<T, Input> extends Schema<T> {
-  /** The Standard Schema property, from which the input type is inferred. It is not read at run time. */
-  readonly '~standard': { readonly types?: { readonly input: Input } | undefined };
 }
 
 const LONE_SURROGATE = /\p{Surrogate}/u;
@@ -57,13 +56,7 @@ const exactDecoders = new WeakMap<object, (bytes: Uint8Array) => unknown>();
  */
 export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
   if (schema !== undefined) checkSchema(schema);
-  const encode = asUtf8((value: T) => {
-    if (schema === undefined) return exactJson(value);
-    const text = exactJson(parseGiven(schema, value));
-    if (!isSameJson(text, JSON.stringify(parseStored(schema, JSON.parse(text), 'JSON'))))
-      throw changedAgain();
-    return text;
-  });
+  const encode = asUtf8((value: T) => jsonTextOf(value, schema));
   const decode = (bytes: Uint8Array): T => {
     const value = JSON.parse(decoder.decode(bytes));
     return schema === undefined ? value : schema.parse(value);
@@ -98,24 +91,10 @@ export function forRewriting<T, Input>(codec: Codec<T, Input>): Codec<T, Input> 
   const decode = (bytes: Uint8Array): T => {
     const stored = decodeExactly(bytes);
     const value = codec.decode(bytes);
-    const field = droppedField(stored, value);
-    if (field === undefined) return value;
-    throw new TypeError(
-      `the schema drops the stored field ${field}; keep unknown fields, as z.looseObject() does, or replace the value with put()`,
-    );
+    expectAllFields(stored, value);
+    return value;
   };
   return { ...codec, decode };
-}
-
-/** Returns the path of a field of a stored value that the schema's result lacks. */
-function droppedField(stored: unknown, parsed: unknown): string | undefined {
-  if (typeof stored !== 'object' || typeof parsed !== 'object' || !stored || !parsed) return undefined;
-  for (const [name, value] of Object.entries(stored)) {
-    if (!Object.hasOwn(parsed, name)) return name;
-    const below = droppedField(value, Reflect.get(parsed, name));
-    if (below !== undefined) return `${name}.${below}`;
-  }
-  return undefined;
 }
 
 /** Returns the codec that a partition's options ask for. Throws BAD_REQUEST if the codec or the schema is unusable. */
@@ -134,44 +113,6 @@ export function codecOf<T>({
     'BAD_REQUEST',
     'codec has no encode() and decode() methods: pass textCodec, bytesCodec, jsonCodec() or an object with both',
   );
-}
-
-/** Whether two JSON texts hold the same value, ignoring the order of keys. */
-function isSameJson(text: string, other: string | undefined): boolean {
-  return text === other || (other !== undefined && isDeepStrictEqual(JSON.parse(text), JSON.parse(other)));
-}
-
-function checkSchema(schema: Schema<unknown>): void {
-  if (typeof schema?.parse !== 'function')
-    throw new MendlogError(
-      'BAD_REQUEST',
-      'schema has no parse() method: pass a zod schema, or { parse } with a function that returns the value or throws',
-    );
-}
-
-function parseGiven<T>(schema: Schema<T>, value: unknown): T {
-  const parsed = schema.parse(value);
-  if (types.isPromise(parsed))
-    throw new TypeError('the schema returned a promise; parse() must be synchronous');
-  return parsed;
-}
-
-function changedAgain(): TypeError {
-  return new TypeError(
-    'the schema changes the value again when it is read; transform it before the write, or use a codec',
-  );
-}
-
-function parseStored<T>(schema: Schema<T>, stored: unknown, through: 'JSON' | 'codec'): T {
-  try {
-    return schema.parse(stored);
-  } catch (cause) {
-    const issues = schemaIssues(cause);
-    throw new TypeError(
-      `the value does not match the schema after a ${through} round trip${issues ? ` (${issues})` : ''}`,
-      { cause },
-    );
-  }
 }
 
 /** UTF-8 text. Decoding bytes that are not UTF-8 throws a `TypeError`. */

@@ -14,11 +14,11 @@ import {
   frameVersion,
   isSerialPartition,
   MendlogError,
-  messageOf,
   newAppendDraft,
   parseRecordId,
   putKey,
   toMendlogError,
+  unstorable,
 } from '@mendlog/core';
 import {
   type AtomicWrite,
@@ -84,7 +84,6 @@ import {
   TAIL_OPTION_NAMES,
   type TailOptions,
 } from './reads/tail-options.ts';
-import { schemaIssues } from './schema-issues.ts';
 import type { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
 import type { SeenCounters } from './writes/seen-counters.ts';
@@ -688,10 +687,7 @@ function encoded<T>(codec: Codec<unknown, T>, value: T): Uint8Array {
   try {
     return encodeBorrowed(codec, value);
   } catch (cause) {
-    const issues = schemaIssues(cause);
-    const why =
-      issues === undefined ? `cannot be stored: ${messageOf(cause)}` : `does not match the schema: ${issues}`;
-    throw new MendlogError('BAD_REQUEST', `the value ${why}`, { cause });
+    throw unstorable(cause);
   }
 }
 

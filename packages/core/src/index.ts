@@ -24,6 +24,18 @@ export { type DecodedSecret, decodeSecret } from './common/secret-decoding.ts';
 export { characterStart, partsOf } from './common/split-value.ts';
 export { UNITS_MS } from './common/time-units.ts';
 export { tokenIdOf } from './common/token-id.ts';
+export {
+  changedAgain,
+  checkSchema,
+  expectAllFields,
+  jsonTextOf,
+  parseGiven,
+  parseStored,
+  type Schema,
+  type SchemaWithInput,
+  unreadable,
+  unstorable,
+} from './common/value-schema.ts';
 export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.ts';
 export {
   CELL_BYTES,

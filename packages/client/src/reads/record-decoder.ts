@@ -1,15 +1,6 @@
 /** Decodes frames into the records that the application sees. */
-import {
-  formatVersion,
-  MendlogError,
-  messageOf,
-  readFrame,
-  type Version,
-  versionAfter,
-  versionBefore,
-} from '@mendlog/core';
+import { formatVersion, MendlogError, readFrame, unreadable } from '@mendlog/core';
 import type { Codec } from '../codec.ts';
-import { schemaIssues } from '../schema-issues.ts';
 import type { SeenCounters } from '../writes/seen-counters.ts';
 
 /** A stored record with its decoded value. */
@@ -32,6 +23,9 @@ export interface RecordDecoderOptions<T> {
   readonly seen: SeenCounters;
 }
 
+const ADVICE =
+  'let a scan, tail or consumer skip it with onUnreadable, let a consumer set it aside with deadLetter, or read it with textCodec or bytesCodec';
+
 export class RecordDecoder<T> {
   readonly #options: RecordDecoderOptions<T>;
 
@@ -48,7 +42,7 @@ export class RecordDecoder<T> {
     try {
       decoded = codec.decode(value);
     } catch (cause) {
-      throw unreadable(partition, version, cause);
+      throw unreadable({ partition, version }, cause, ADVICE);
     }
     const named = formatVersion(version);
     // Two literals, because spreading the shared properties would dominate the cost of this method.
@@ -71,22 +65,4 @@ export class RecordDecoder<T> {
       return undefined;
     }
   }
-}
-
-function unreadable(partition: string, version: Version, cause: unknown): MendlogError {
-  const text = formatVersion(version);
-  const why = schemaIssues(cause) ?? messageOf(cause);
-  const [next, previous] = [versionAfter(version), versionBefore(version)];
-  return new MendlogError(
-    'MALFORMED',
-    `cannot decode record ${text} of ${partition} (${why}); let a scan, tail or consumer skip it with onUnreadable, let a consumer set it aside with deadLetter, or read it with textCodec or bytesCodec`,
-    {
-      details: {
-        version: text,
-        ...(next === undefined ? {} : { next: formatVersion(next) }),
-        ...(previous === undefined ? {} : { previous: formatVersion(previous) }),
-      },
-      cause,
-    },
-  );
 }

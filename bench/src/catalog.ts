@@ -53,6 +53,10 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     summary: 'how soon a standby consumer takes over',
     load: () => import('./suites/takeover.ts'),
   },
+  viewers: {
+    summary: 'the idle CPU time, memory and fan-out of 10,000 viewers (needs Linux)',
+    load: () => import('./suites/viewers.ts'),
+  },
   logs: {
     summary: 'log ingest, disk space and queries beside VictoriaLogs (needs Go) or another checkout',
     load: () => import('./suites/logs.ts'),

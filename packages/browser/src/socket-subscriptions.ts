@@ -5,6 +5,7 @@ import { errorIn } from './server-error.ts';
 
 export interface SocketMessage {
   readonly id?: number;
+  readonly method?: string;
   readonly result?: { readonly type?: string; readonly data?: unknown };
   readonly error?: unknown;
 }
@@ -17,15 +18,21 @@ interface Subscriber {
 /** The number of unconsumed events at which a subscription is interrupted, since a WebSocket has no backpressure. */
 const QUEUED_EVENTS_MAX = 64;
 
+const ANSWER_MS = SILENCE_MS_MAX / 2;
+
 export class SocketSubscriptions {
   readonly #subscribers = new Map<number, Subscriber>();
   #heardMs = 0;
+  /** How long the server may be silent before it is pinged. A busy one announces a longer time. */
+  #quietMs = ANSWER_MS;
+  #watchdog: ReturnType<typeof setTimeout> | undefined;
 
   /**
    * Routes a message to its subscription, if any. Call it for every message, since each shows that the socket is alive.
    */
-  receive({ id = 0, result, error }: SocketMessage): void {
+  receive({ id = 0, result, error }: SocketMessage, nextBeatMs: number): void {
     this.#heardMs = Date.now();
+    if (nextBeatMs > 0) this.#quietMs = Math.max(ANSWER_MS, nextBeatMs);
     const subscriber = this.#subscribers.get(id);
     if (error !== undefined) subscriber?.onEnd(errorIn(error));
     else if (result?.type === 'data') subscriber?.onEvent(result.data as SubscriptionEvent);
@@ -34,6 +41,7 @@ export class SocketSubscriptions {
   }
 
   failAll(error: MendlogError): void {
+    this.#quietMs = ANSWER_MS;
     for (const { onEnd } of this.#subscribers.values()) onEnd(error);
   }
 
@@ -53,6 +61,7 @@ export class SocketSubscriptions {
       failure ??= error;
       if (this.#subscribers.delete(id) && socket.readyState === socket.OPEN)
         socket.send(JSON.stringify({ id, method: 'subscription.stop' }));
+      if (this.#subscribers.size === 0) clearTimeout(this.#watchdog);
       wake();
     };
     const onEvent = (event: SubscriptionEvent): void => {
@@ -62,7 +71,7 @@ export class SocketSubscriptions {
     };
     this.#subscribers.set(id, { onEvent, onEnd });
     signal.onabort = () => wake();
-    const stopPinging = this.#keepAlive(socket);
+    if (this.#subscribers.size === 1) this.#watchdog = setTimeout(() => this.#watch(socket, 0), ANSWER_MS);
     try {
       socket.send(JSON.stringify({ id, method: 'subscription', params }));
       while (!signal.aborted) {
@@ -75,24 +84,28 @@ export class SocketSubscriptions {
           });
       }
     } finally {
-      stopPinging();
       onEnd(new MendlogError('CLOSED', 'the subscription has ended'));
     }
   }
 
-  /**
-   * Pings the socket periodically. If it stays silent, treats it as closed at once, since its close event could take
-   * minutes. Returns a function that stops the pings.
-   */
-  #keepAlive(socket: WebSocket): () => void {
-    let pingedMs = 0;
-    const timer = setInterval(() => {
-      if (this.#heardMs < pingedMs) {
-        socket.close();
-        socket.onclose?.(undefined as never);
-      } else if (socket.readyState === socket.OPEN) socket.send('PING');
-      pingedMs = Date.now();
-    }, SILENCE_MS_MAX / 2);
-    return () => clearInterval(timer);
+  /** Pings a silent socket, and gives it up if that has no answer. */
+  #watch(socket: WebSocket, pingedMs: number): void {
+    if (this.#heardMs < pingedMs) {
+      abandon(socket);
+      return;
+    }
+    const nowMs = Date.now();
+    const leftMs = this.#heardMs + this.#quietMs - nowMs;
+    if (leftMs <= 0 && socket.readyState === socket.OPEN) socket.send('PING');
+    this.#watchdog = setTimeout(
+      () => this.#watch(socket, leftMs <= 0 ? nowMs : 0),
+      leftMs <= 0 ? ANSWER_MS : leftMs,
+    );
   }
+}
+
+/** Treats a socket as closed at once, since its close event could take minutes. */
+export function abandon(socket: WebSocket): void {
+  socket.close();
+  socket.onclose?.(undefined as never);
 }

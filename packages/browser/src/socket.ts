@@ -9,7 +9,7 @@
 import { MendlogError } from '@mendlog/core';
 import { eventsAt, type SubscriptionEvent } from './event-stream.ts';
 import { errorIn, errorOfResponse } from './server-error.ts';
-import { type SocketMessage, SocketSubscriptions } from './socket-subscriptions.ts';
+import { abandon, type SocketMessage, SocketSubscriptions } from './socket-subscriptions.ts';
 
 export interface SocketCallerOptions {
   /** URL of a node or gateway, or of a path proxied to one. */
@@ -147,7 +147,7 @@ export class SocketCaller {
     this.#socket ??= new Promise((resolve) => {
       const { token } = this.#options;
       // Send the token in the first message, because URLs end up in logs.
-      const address = `${this.#base.replace(/^http/, 'ws')}/trpc${token === undefined ? '' : '?connectionParams=1'}`;
+      const address = `${this.#base.replace(/^http/, 'ws')}/trpc?beats=1${token === undefined ? '' : '&connectionParams=1'}`;
       const socket = new WebSocket(address);
       const timer = setTimeout(() => socket.close(), OPEN_MS);
       let hasOpened = false;
@@ -160,7 +160,7 @@ export class SocketCaller {
           );
         resolve(socket);
       };
-      socket.onmessage = ({ data }) => this.#receive(String(data));
+      socket.onmessage = ({ data }) => this.#receive(socket, String(data));
       // A close follows each error, but the `ws` package throws one that has no handler.
       socket.onerror = () => {};
       socket.onclose = () => {
@@ -189,9 +189,11 @@ export class SocketCaller {
     });
   }
 
-  #receive(text: string): void {
+  #receive(socket: WebSocket, text: string): void {
     const message: SocketMessage = text.startsWith('{') ? JSON.parse(text) : {};
-    this.#subscriptions.receive(message);
+    this.#subscriptions.receive(message, Number(/^PONG (\d+)/.exec(text)?.[1]));
+    // The node has more than its share of the pages. A call in flight would be left in doubt.
+    if (message.method === 'reconnect' && this.#waiting.size === 0) abandon(socket);
     const call = this.#waiting.get(message.id ?? 0);
     if (call === undefined) return;
     this.#waiting.delete(message.id ?? 0);

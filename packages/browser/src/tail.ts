@@ -82,6 +82,8 @@ const PATTERN_NAMES = namesOf<TailPatternOptions>({ ...SHARED_NAMES, schema: tru
 const EVERY_MS = 1000;
 const PATIENCE_MS = 60_000;
 const REMEMBERED_MAX = 20_000;
+/** How a server of the previous release, ff76e69, refuses a cursor or patterns. The tail waits for its upgrade. */
+const PREVIOUS_RELEASE = /expected (start, end, now, or a time|string, received array)/;
 
 export async function* tailOfPartition<T>(
   caller: SocketCaller,
@@ -116,13 +118,16 @@ async function* tailedRecords<T>(
     onGap = (gap) => refuseGap(gap, reachedTo),
     onLost = refuseLoss,
   } = options;
+  let cursor = options.from instanceof Date ? options.from.toJSON() : (options.from ?? 'end');
   const yielded = new RecentVersions(REMEMBERED_MAX);
   for await (const event of tailEvents(caller, partitionId, options)) {
     const partition = event.partitionId ?? String(partitionId);
     for (const gap of event.gaps) onGap(gap);
     for (const record of event.lost ?? []) onLost(record);
     for (const entry of event.records) {
-      const { id, version, cursor, uid, deleted } = entry;
+      const { id, version, uid, deleted } = entry;
+      // The previous release sends no cursors, and an earlier one only repeats records.
+      cursor = entry.cursor ?? cursor;
       if (signal?.aborted) return;
       if (partition === partitionId) reachedTo = Math.max(reachedTo, id);
       if (!yielded.add(`${partition} ${version}`)) continue;
@@ -145,11 +150,8 @@ async function* tailEvents(
   let failingSinceMs: number | undefined;
   while (signal?.aborted !== true) {
     try {
-      for await (const { id, data } of caller.subscribe(
-        'records.tail',
-        { partitionId, from, lastEventId },
-        signal,
-      )) {
+      const input = lastEventId && lastEventId !== 'start' ? { lastEventId } : { from, lastEventId };
+      for await (const { id, data } of caller.subscribe('records.tail', { partitionId, ...input }, signal)) {
         const event = data as TailEvent;
         if (lastEventId === undefined) {
           if (event.beginning?.trimmedTo) onTrimmed?.(event.beginning);

@@ -5,7 +5,7 @@
 import { LIMITS } from '@mendlog/core';
 
 export interface Grant {
-  /** The maximum number of calls and subscriptions in flight. */
+  /** The maximum number of calls in flight. Subscriptions have the limit on tails, so that they cannot shut out writes. */
   readonly calls: number;
   /** The maximum total size of the requests in flight. */
   readonly bytes: number;

@@ -2,7 +2,7 @@
  * Keeps code from being loaded while the process is short of file descriptors. Node.js remembers a failed `import()`
  * and an unreadable package.json until the process ends, so such an attempt could never be repeated.
  */
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { codeOf, MendlogError } from '@mendlog/core';
 
@@ -11,6 +11,15 @@ import { codeOf, MendlogError } from '@mendlog/core';
  * concurrently, and those that other threads open meanwhile.
  */
 const SPARE_MIN = 16;
+
+/** How many files the process may have open. Infinity where that is unknown, as outside Linux. */
+export function openFilesMax(): number {
+  try {
+    return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity);
+  } catch {
+    return Infinity;
+  }
+}
 
 export function hasSpareDescriptors(): boolean {
   const opened: number[] = [];

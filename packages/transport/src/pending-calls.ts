@@ -47,6 +47,7 @@ export class PendingCalls {
   readonly #deadlines: Deadlines<PendingCall>;
   #grant = GRANT_DEFAULT;
   #bytes = 0;
+  #subscriptions = 0;
 
   constructor(url: string, options: PendingCallsOptions) {
     this.#url = url;
@@ -66,7 +67,7 @@ export class PendingCalls {
   checkCapacity(bytes: number, lane: Lane): void {
     const full = !isWithin(
       this.#grant,
-      { calls: this.#calls.size + 1, bytes: this.#bytes + bytes },
+      { calls: this.#calls.size - this.#subscriptions + 1, bytes: this.#bytes + bytes },
       lane === 'control',
     );
     if (full) throw new MendlogError('OVERLOADED', `too many calls in flight to ${this.#url}; retry later`);
@@ -75,6 +76,7 @@ export class PendingCalls {
   add(call: PendingCall): void {
     this.#calls.set(call.id, call);
     this.#bytes += call.bytes;
+    if (call.onItem !== undefined) this.#subscriptions++;
     if (call.deadlineMs < Number.POSITIVE_INFINITY) this.#deadlines.watch(call.deadlineMs, call.sentMs);
   }
 
@@ -149,6 +151,7 @@ export class PendingCalls {
     if (call === undefined) return undefined;
     this.#calls.delete(id);
     this.#bytes -= call.bytes;
+    if (call.onItem !== undefined) this.#subscriptions--;
     return call;
   }
 }

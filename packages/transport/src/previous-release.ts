@@ -1,9 +1,11 @@
 /**
  * All that this release does for the nodes, gateways and clients of the previous one, ff76e69, and its refusal of older
  * ones. Each release rewrites this file. Both speak the same protocol versions (protocol.ts). Its clients also
- * call `relay.nodes`, which nothing else does.
+ * call `relay.nodes`, which nothing else does. Pages cannot import this file, so packages/browser/src/tail.ts has two
+ * cases of its own.
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
+import { type Cursor, passedTo } from './tail/cursor.ts';
 
 /** Counts the releases. Heartbeats carry it in both directions, and ff76e69, which is 8, refuses one without it. */
 export const RELEASE = 9;
@@ -16,6 +18,27 @@ export function findsKeysOnlyByTokenId({ release = 0 }: { readonly release?: num
 /** Whether a server of ff76e69 lacks a call. A tail then waits for an upgraded one, as in an outage. */
 export function isUnknownCall({ code }: MendlogError): boolean {
   return code === 'NOT_FOUND';
+}
+
+/** Whether the sender of a heartbeat would refuse a cursor as the ID of a JSON tail's event. */
+export const refusesCursorIds: typeof findsKeysOnlyByTokenId = findsKeysOnlyByTokenId;
+
+/**
+ * Returns an event ID that a page can also take to a server of ff76e69. That reads it as a cursor whose store is lost, and
+ * goes back to its counter and time. This release reads `text`.
+ */
+export function compatibleEventId(text: string, cursor: Cursor, sinceMs: number | undefined): string {
+  const [counter, { timeMs = 0, trimmedTo, purgedTo }] = [passedTo(cursor), cursor];
+  const place = { node: '', storeId: '', arrival: 0, ordinal: 0, others: [] };
+  const marks = { lowWater: counter, seenTo: counter, lowWaterMs: timeMs, trimmedTo, purgedTo, sinceMs };
+  return Buffer.from(JSON.stringify({ ...place, ...marks, text })).toString('base64url');
+}
+
+/** Returns the cursor in an event ID: a text, or an object of ff76e69. Throws if there is none. */
+export function cursorInEventId(id: string): unknown {
+  if (id.includes('.')) return id;
+  const old = JSON.parse(Buffer.from(id, 'base64url').toString());
+  return old.text ?? old;
 }
 
 const READER_CALLS = /^(leases\.\w+|(batches|relay)\.(tail|tailEnd)|relay\.heads)$/;

@@ -26,8 +26,6 @@ export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingM
 
 export interface BinaryAdapter {
   readonly connections: number;
-  /** Number of connections that are not from peers. */
-  readonly clients: number;
   /** Counts of closed or rejected connections, by reason. */
   readonly faults: ConnectionFaults;
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
@@ -69,9 +67,6 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
   return {
     get connections() {
       return served.size;
-    },
-    get clients() {
-      return served.clients;
     },
     faults,
     handleUpgrade(request, socket, head) {

@@ -100,6 +100,7 @@ export class ServedConnection implements SocketEvents {
   /** The number of handlers that are still running, including those of abandoned calls. */
   #running = 0;
   #runningBytes = 0;
+  #subscriptions = 0;
   /** Pings sent since the last message or pong. */
   #unansweredPings = 0;
   #ended = false;
@@ -273,7 +274,7 @@ export class ServedConnection implements SocketEvents {
   #hasCapacityFor(bytes: number, lane: Lane): boolean {
     return isWithin(
       this.#options.grant,
-      { calls: this.#running + 1, bytes: this.#runningBytes + bytes },
+      { calls: this.#running - this.#subscriptions + 1, bytes: this.#runningBytes + bytes },
       lane === 'control',
     );
   }
@@ -292,7 +293,10 @@ export class ServedConnection implements SocketEvents {
       if (credits === undefined) this.#respond(call, { id: call.id, type: 'answer', data });
       else {
         const send = (item: unknown) => this.#send({ id: call.id, type: 'item', data: item }, lane);
-        await sendItems(data, { credits, signal: abandonment.signal, send });
+        this.#subscriptions++;
+        await sendItems(data, { credits, signal: abandonment.signal, send }).finally(
+          () => this.#subscriptions--,
+        );
         this.#respond(call, { id: call.id, type: 'end' });
       }
     } catch (thrown) {

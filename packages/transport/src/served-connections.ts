@@ -30,8 +30,6 @@ export interface ServedConnectionsOptions<Request> {
   readonly faults: ConnectionFaults;
   /** The maximum number of client connections. */
   readonly connectionsMax?: number;
-  /** Returns the number of client connections on other endpoints, which count toward `connectionsMax`. */
-  readonly otherClients?: () => number;
   readonly peerConnectionsMax?: number;
   /** The limit for the unsent responses of all clients. */
   readonly unsentBytesMax?: number;
@@ -87,18 +85,14 @@ export class ServedConnections<Request> {
     return this.#clients.size + this.#peers.size;
   }
 
-  get clients(): number {
-    return this.#clients.size;
-  }
-
   /** Returns the reason to reject a handshake, or undefined if it may be accepted. */
   refusalOf(request: Request): Refusal | undefined {
-    const { admit, isPeer, otherClients, connectionsMax, peerConnectionsMax } = this.#options;
+    const { admit, isPeer, connectionsMax, peerConnectionsMax } = this.#options;
     const refusal = admit?.(request);
     if (refusal !== undefined) return refusal;
     const [open, max] = isPeer?.(request)
       ? [this.#peers.size, peerConnectionsMax ?? LIMITS.peerConnectionsMax]
-      : [this.#clients.size + (otherClients?.() ?? 0), connectionsMax ?? LIMITS.connectionsMax];
+      : [this.#clients.size, connectionsMax ?? LIMITS.connectionsMax];
     if (open < max) return undefined;
     return {
       reason: 'too-many-connections',

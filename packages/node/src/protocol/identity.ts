@@ -33,6 +33,8 @@ export interface Identity {
    * UNAVAILABLE while this process has no token lease, and so may have missed a revocation.
    */
   readonly expectServed?: (() => void) | undefined;
+  /** Returns a text that changes whenever `expectServed` may begin to throw. All callers of a process share it. */
+  readonly standing?: (() => string) | undefined;
   /** A cache of the caller's write permissions, by partition. */
   readonly writes: Map<string, number>;
 }

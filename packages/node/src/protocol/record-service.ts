@@ -55,6 +55,8 @@ export interface Tails extends TailSource {
   admit(): Disposable;
   /** The time that this process would give a write now. */
   nowMs(): number;
+  /** Whether a subscriber that reconnects may reach a server of the previous release. */
+  mayMeetPreviousRelease(): boolean;
 }
 
 export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;

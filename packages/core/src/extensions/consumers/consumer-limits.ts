@@ -18,6 +18,12 @@ const KINDS = {
     unit: 'tails and running consumers',
     advice: 'raise the setting tailsMax, or add nodes or gateways',
   },
+  openFiles: {
+    code: 'OVERLOADED',
+    unit: 'WebSockets and event streams',
+    advice:
+      'raise the limit on open files (ulimit -n, or LimitNOFILE in a systemd unit) to 2,048 above tailsMax',
+  },
 } as const;
 
 /** The share of a limit from which health warns of it. The alert MendlogLimitNear uses the same. */

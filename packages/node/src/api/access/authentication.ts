@@ -30,7 +30,7 @@ import type { TokenRefusals } from './token-refusals.ts';
 export interface AuthenticatorOptions {
   readonly cluster: ClusterAccess;
   readonly refusals: TokenRefusals;
-  readonly tokens: Pick<TokenStore, 'find' | 'recognize' | 'stateOf'>;
+  readonly tokens: Pick<TokenStore, 'find' | 'recognize' | 'stateOf' | 'generation'>;
   readonly tokenSync: Pick<TokenSync, 'hasSynced' | 'ageMs' | 'refresh'>;
   /**
    * The token lease: how long this process keeps accepting tokens after it last synced them with a majority of the
@@ -60,8 +60,14 @@ export class Authenticator {
   readonly #peerTokens: readonly string[];
   /** One identity per token, so that its handlers are built only once. */
   readonly #identities = new WeakMap<object, Identity>();
+  /** See `Identity.standing`. */
+  readonly standing = (): string => `${this.mode} ${this.servesTokens} ${this.#options.tokens.generation}`;
   /** An anonymous caller of an open cluster. Its connections and tails end when the cluster is closed. */
-  readonly #anyone: Identity = { ...ANYONE, expectServed: () => this.expectValid(this.#anyone) };
+  readonly #anyone: Identity = {
+    ...ANYONE,
+    standing: this.standing,
+    expectServed: () => this.expectValid(this.#anyone),
+  };
 
   constructor(options: AuthenticatorOptions) {
     this.#options = options;
@@ -123,7 +129,7 @@ export class Authenticator {
         this.#expectLease();
       };
       const issuers = token.issuers.flatMap((id) => tokens.find(id) ?? []);
-      identity = { ...identityOf(token, issuers), expectServed };
+      identity = { ...identityOf(token, issuers), standing: this.standing, expectServed };
       this.#identities.set(token, identity);
     }
     this.expectValid(identity, address);

@@ -12,48 +12,55 @@ import type { RequestCaller } from '../../protocol/request-caller.ts';
 /** How often the tokens of idle subscriptions are checked. */
 const CHECK_MS = 100;
 
-/** Checks the tokens of a process's subscriptions, each once, however many subscriptions it has. */
+/** Checks the tokens of a process's subscriptions, but only after something has changed, so that idle ones cost nothing. */
 class TokenChecks {
   readonly #runtime: Runtime;
-  readonly #subscriptions = new Map<() => void, Set<AbortController>>();
+  readonly #standing: () => string;
+  readonly #subscriptions = new Map<AbortController, () => void>();
+  #checked = '';
   #task: Task | undefined;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, standing: () => string) {
     this.#runtime = runtime;
+    this.#standing = standing;
   }
 
   add(expectServed: () => void, subscription: AbortController): Disposable {
-    const own = this.#subscriptions.getOrInsertComputed(expectServed, () => new Set()).add(subscription);
+    expectServed();
+    this.#subscriptions.set(subscription, expectServed);
     this.#task ??= tasksOf(this.#runtime)
       .every('subscription-token-check', CHECK_MS, () => this.#checkAll())
       .withoutBackoff()
       .unref();
     return {
       [Symbol.dispose]: () => {
-        if (own.delete(subscription) && own.size === 0) this.#subscriptions.delete(expectServed);
+        this.#subscriptions.delete(subscription);
         if (this.#subscriptions.size > 0) return;
         this.#task?.stop();
-        this.#task = undefined;
+        [this.#task, this.#checked] = [undefined, ''];
       },
     };
   }
 
   #checkAll(): void {
-    for (const [expectServed, subscriptions] of this.#subscriptions) {
+    const standing = this.#standing();
+    if (standing === this.#checked) return;
+    this.#checked = standing;
+    for (const [subscription, expectServed] of this.#subscriptions) {
       try {
         expectServed();
       } catch (thrown) {
-        for (const subscription of subscriptions) subscription.abort(thrown);
+        subscription.abort(thrown);
       }
     }
   }
 }
 
-const checks = new WeakMap<Runtime, TokenChecks>();
+const checks = new WeakMap<() => string, TokenChecks>();
 
 export async function* subscribed<Item>(
   tails: Tails,
-  { signal, identity: { expectServed } }: RequestCaller,
+  { signal, identity: { expectServed, standing } }: RequestCaller,
   subscribe: (signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void, undefined> {
   const { runtime } = tails;
@@ -61,7 +68,8 @@ export async function* subscribed<Item>(
   using ended = new LinkedAbort(signal);
   using _checked =
     expectServed &&
-    checks.getOrInsertComputed(runtime, () => new TokenChecks(runtime)).add(expectServed, ended);
+    standing &&
+    checks.getOrInsertComputed(standing, () => new TokenChecks(runtime, standing)).add(expectServed, ended);
   try {
     for await (const item of subscribe(ended.signal)) {
       expectServed?.();

@@ -1,5 +1,4 @@
 /** The calls in flight and the unsent responses of one tRPC WebSocket, which tRPC itself does not track. */
-import type { Duplex } from 'node:stream';
 import { drainingError } from '@mendlog/core';
 import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -7,31 +6,30 @@ import type { WebSocket } from 'ws';
 import type { CallContext } from '../calls/call-pipeline.ts';
 import type { CallGate } from '../overload/admission-control.ts';
 import type { CallOutput } from './call-context.ts';
+import type { Viewer } from './spread-viewers.ts';
 
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
-/**
- * The amount of unsent output above which the socket stops reading requests. This also bounds the memory of error
- * responses, which the response budget does not count.
- */
-const PAUSE_BYTES = 1024 * 1024;
 
-export class JsonSocketCalls {
+export class JsonSocketCalls implements Viewer {
   readonly #socket: WebSocket;
   readonly #output: CallOutput;
   #calls = 0;
+  #hasTailed = false;
   #isDraining = false;
 
-  /** `stream` is the connection under the WebSocket. */
-  constructor(socket: WebSocket, stream: Duplex, output: CallOutput) {
+  constructor(socket: WebSocket, output: CallOutput) {
     this.#socket = socket;
     this.#output = output;
-    socket.on('message', () => {
-      if (stream.writableLength > PAUSE_BYTES) socket.pause();
-    });
-    stream.on('drain', () => {
-      if (socket.isPaused) socket.resume();
-    });
+  }
+
+  get isIdleViewer(): boolean {
+    return this.#hasTailed && this.#calls === 0 && this.#socket.readyState === this.#socket.OPEN;
+  }
+
+  /** Sends tRPC's notification. The client then chooses the moment, and resumes its subscriptions. */
+  askToReconnect(): void {
+    this.#socket.send('{"id":null,"method":"reconnect"}');
   }
 
   /** Returns the context for this connection's calls. */
@@ -47,6 +45,7 @@ export class JsonSocketCalls {
         if (this.#isDraining) throw drainingError();
         gate.enter(call, bytes);
         this.#calls++;
+        this.#hasTailed ||= call.type === 'subscription';
       },
       chargeInput: (inputBytes) => gate.chargeInput(inputBytes),
       leave: (bytes, inputBytes) => {

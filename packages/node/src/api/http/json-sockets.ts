@@ -1,9 +1,13 @@
 /**
- * WebSocket endpoint for standard tRPC clients. It shares the client connection limit with the binary
- * endpoint. Dead connections are detected with ping frames, to which every WebSocket replies automatically.
+ * WebSocket endpoint for standard tRPC clients and pages.
+ *
+ * A dead connection is detected with ping frames, to which every WebSocket replies automatically. A page cannot see
+ * those, so it asks for beats instead: a text that says when the next is due. It needs no reply, which would cost more
+ * than the beat, and TCP finds out if the page is gone. The sockets take turns, so that many cost no more than a few.
  */
 
 import type { IncomingMessage } from 'node:http';
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
@@ -14,9 +18,11 @@ import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/ad
 import { WebSocket, WebSocketServer } from 'ws';
 import type { CallContext } from '../calls/call-pipeline.ts';
 import type { CallOutput } from './call-context.ts';
+import { JsonSocketBuffers } from './json-socket-buffers.ts';
 import { JsonSocketCalls } from './json-socket-calls.ts';
 import { refuseSocket } from './malformed-request.ts';
 import { offHeap } from './off-heap.ts';
+import { type SpreadPeers, spreadViewers } from './spread-viewers.ts';
 
 export interface JsonSocketsOptions {
   readonly runtime: Runtime;
@@ -24,13 +30,26 @@ export interface JsonSocketsOptions {
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
   readonly outputOf: (socket: Duplex) => CallOutput;
-  /** The number of client connections on the binary endpoint. */
-  readonly otherClients: () => number;
-  readonly connectionsMax?: number | undefined;
+  readonly connectionsMax: number;
+  /** The nodes with which this one shares its viewers. */
+  readonly peers?: SpreadPeers | undefined;
   readonly pingMs?: number | undefined;
 }
 
+interface Connection {
+  readonly request: IncomingMessage;
+  readonly wantsBeats: boolean;
+  /** Pings sent since the socket was last active. */
+  missedPings: number;
+  pingedMs: number;
+}
+
+/** The time between two pings of a socket, while there are few. Beats come twice as often. */
 const PING_MS = 10_000;
+/** With many sockets, it grows up to this, which is below the minute after which proxies close an idle connection. */
+const PING_MS_MAX = 50_000;
+const PINGS_PER_SECOND = 40;
+const TURNS_PER_PING = 10;
 /** Consecutive missed pings before a connection is closed. */
 const MISSED_PINGS_MAX = 2;
 
@@ -51,9 +70,10 @@ export class JsonSockets {
     WebSocket: TextSocket,
     maxPayload: LIMITS.jsonBodyBytesMax,
   });
-  /** Pings sent since each socket was last active. */
-  readonly #missedPings = new Map<WebSocket, number>();
-  readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
+  /** In the order of their turns. */
+  readonly #connections = new Map<WebSocket, Connection>();
+  readonly #buffers = new JsonSocketBuffers();
+  readonly #spreading: Disposable | undefined;
   readonly #calls = new Map<WebSocket, JsonSocketCalls>();
   readonly #pings: Task;
 
@@ -67,48 +87,58 @@ export class JsonSockets {
         return this.#calls.get(given.res)?.contextFor(context) ?? context;
       },
     });
-    this.#pings = tasksOf(options.runtime)
-      .every('json-pings', options.pingMs ?? PING_MS, () => {
+    const { runtime, peers, pingMs = PING_MS } = options;
+    this.#spreading = peers && spreadViewers(runtime, peers, this.#calls);
+    this.#pings = tasksOf(runtime)
+      .every('json-pings', pingMs / TURNS_PER_PING, () => {
         // Read pending input first, so that a stall in this process does not make clients look dead.
-        options.runtime.setImmediate(() => this.#ping());
+        runtime.setImmediate(() => this.#ping(pingMs));
       })
       .withoutBackoff()
       .unref();
   }
 
   get connections(): number {
-    return this.#missedPings.size;
+    return this.#connections.size;
   }
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    const { connectionsMax = LIMITS.connectionsMax, faults, otherClients } = this.#options;
+    const { connectionsMax, faults, runtime } = this.#options;
     const { remoteAddress } = request.socket;
-    if (this.connections + otherClients() >= connectionsMax) {
+    if (this.connections >= connectionsMax) {
       faults.record('too-many-connections', remoteAddress);
       refuseSocket(new MendlogError('OVERLOADED', `too many connections (limit ${connectionsMax})`), socket);
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
-      const markAlive = () => this.#missedPings.set(webSocket, 0);
-      markAlive();
-      this.#requests.set(webSocket, request);
-      this.#calls.set(webSocket, new JsonSocketCalls(webSocket, socket, this.#options.outputOf(socket)));
+      const wantsBeats = /[?&]beats=1/.test(request.url ?? '');
+      const connection = { request, wantsBeats, missedPings: 0, pingedMs: runtime.now() };
+      const markAlive = (): void => {
+        connection.missedPings = 0;
+      };
+      this.#connections.set(webSocket, connection);
+      this.#calls.set(webSocket, new JsonSocketCalls(webSocket, this.#options.outputOf(socket)));
+      this.#buffers.watch(webSocket, socket, () => {
+        faults.record('too-many-connections', remoteAddress);
+        webSocket.terminate();
+      });
       webSocket.on('pong', markAlive);
       webSocket.on('message', markAlive);
       webSocket.on('close', () => {
-        this.#missedPings.delete(webSocket);
+        this.#connections.delete(webSocket);
         this.#calls.delete(webSocket);
       });
+      if (wantsBeats && socket instanceof Socket) socket.setKeepAlive(true, 2 * PING_MS);
+      if (wantsBeats) webSocket.send(this.#beat);
       this.#server.emit('connection', webSocket, request);
     });
   }
 
   /** Closes the connections whose handshake request matches the predicate. */
   closeWhere(shouldClose: (request: IncomingMessage) => boolean): void {
-    for (const webSocket of this.#missedPings.keys()) {
-      const request = this.#requests.get(webSocket);
+    for (const [webSocket, { request }] of this.#connections) {
       const isOpen = webSocket.readyState === webSocket.OPEN;
-      if (!isOpen || request === undefined || !shouldClose(request)) continue;
+      if (!isOpen || !shouldClose(request)) continue;
       this.#options.faults.record('no-token', request.socket.remoteAddress);
       webSocket.close(1008, 'the token is expired or revoked');
     }
@@ -121,19 +151,37 @@ export class JsonSockets {
 
   close(): void {
     this.#pings.stop();
-    for (const webSocket of this.#missedPings.keys()) webSocket.terminate();
+    this.#spreading?.[Symbol.dispose]();
+    for (const webSocket of this.#connections.keys()) webSocket.terminate();
     this.#server.close();
   }
 
-  #ping(): void {
-    for (const [webSocket, pings] of this.#missedPings) {
-      if (pings >= MISSED_PINGS_MAX) {
+  /** The time in which every socket has a turn. */
+  get #roundMs(): number {
+    const { pingMs = PING_MS } = this.#options;
+    return Math.min(Math.max(pingMs / 2, (1000 * this.connections) / PINGS_PER_SECOND), PING_MS_MAX);
+  }
+
+  /** A page that gets nothing for the time in this text should send a PING. */
+  get #beat(): string {
+    return `PONG ${Math.ceil(this.#roundMs + PING_MS / TURNS_PER_PING)}`;
+  }
+
+  #ping(pingMs: number): void {
+    const [nowMs, beat, turnMs] = [this.#options.runtime.now(), this.#beat, pingMs / TURNS_PER_PING];
+    const count = Math.ceil((this.connections * turnMs) / this.#roundMs);
+    for (const [webSocket, connection] of this.#connections.entries().take(count).toArray()) {
+      this.#connections.delete(webSocket);
+      this.#connections.set(webSocket, connection);
+      if (connection.wantsBeats) {
+        if (webSocket.bufferedAmount === 0) webSocket.send(beat);
+      } else if (nowMs - connection.pingedMs < pingMs - turnMs / 2) continue;
+      else if (connection.missedPings++ < MISSED_PINGS_MAX) webSocket.ping();
+      else {
         this.#options.faults.record('silent', undefined);
         webSocket.terminate();
-        continue;
       }
-      this.#missedPings.set(webSocket, pings + 1);
-      webSocket.ping();
+      connection.pingedMs = nowMs;
     }
   }
 }

@@ -54,7 +54,9 @@ import { type BodyLimits, collect, withJsonAccount } from './request-body.ts';
 import { eventStreamSink, HttpResponseAccounts, socketSink } from './response-sinks.ts';
 import { serveRest } from './rest.ts';
 import { refuse } from './rest-responses.ts';
+import type { SpreadPeers } from './spread-viewers.ts';
 import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.ts';
+import { ViewerConnections } from './viewer-connections.ts';
 
 /** What a server serves: the calls of each kind of connection, and the REST routes. */
 export interface Api {
@@ -80,6 +82,9 @@ export interface RouterOptions extends RequestGuardOptions {
   readonly clusterLabel?: () => ClusterLabel | undefined;
   /** The ID that a node gives in the handshake of binary connections. A gateway has none. */
   readonly nodeId?: string;
+  readonly viewers?: ViewerConnections;
+  /** The nodes with which a node shares its viewers. */
+  readonly peers?: SpreadPeers;
 }
 
 export interface RequestRouter extends Drainable {
@@ -103,6 +108,7 @@ export function createRequestRouter(
   { runtime, gate, sites, log, readiness, nodeId, hasNotice, clusterLabel, ...rest }: RouterOptions,
 ): RequestRouter {
   const guard = new RequestGuard(rest, runtime);
+  const { viewers = new ViewerConnections({ log }), peers } = rest;
   const server = { clock: runtime, gate, log };
   const budget = new ResponseBudget(runtime);
   const tails = new TailPacer(runtime);
@@ -176,7 +182,8 @@ export function createRequestRouter(
           : { responses: accounts.sinkOf(res, TRPC_RESPONSE_COPIES) };
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
-      return trpcContext(context, req, info.calls.length);
+      const refusal = context.refusal ?? (info.type === 'subscription' ? viewers.admit(res) : undefined);
+      return trpcContext(refusal ? { ...context, refusal } : context, req, info.calls.length);
     },
     responseMeta: ({ errors, info }) => ({
       headers: {
@@ -200,9 +207,8 @@ export function createRequestRouter(
       ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced,
     ),
     faults,
-    otherClients: () => json.connections,
   });
-  const json: JsonSockets = new JsonSockets({
+  const json = new JsonSockets({
     router: api.router,
     runtime,
     // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
@@ -217,11 +223,17 @@ export function createRequestRouter(
     },
     faults,
     outputOf: (socket) => socketOutput(socket, 'json'),
-    otherClients: () => binary.clients,
+    connectionsMax: viewers.socketsMax,
+    peers,
   });
-  const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
+  let checked: string | undefined;
+  const closeRevoked = (): void => {
+    const standing = rest.access?.standing();
+    if (standing !== checked) json.closeWhere((request) => guard.isRevoked(request));
+    checked = standing;
+  };
   const tokenCheck = tasksOf(runtime)
-    .every('json-token-check', TOKEN_CHECK_MS, () => json.closeWhere(isRevoked))
+    .every('json-token-check', TOKEN_CHECK_MS, closeRevoked)
     .withoutBackoff();
   tokenCheck.unref();
 
@@ -304,8 +316,13 @@ export function createRequestRouter(
             new MendlogError('UNAVAILABLE', 'the server is shutting down', { details: { isDraining: true } }),
           );
         else if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
-        else if (path === '/trpc') json.handleUpgrade(request, socket, head);
-        else turnAway(new MendlogError('NOT_FOUND', 'no WebSocket endpoint at this path'));
+        else if (path !== '/trpc')
+          turnAway(new MendlogError('NOT_FOUND', 'no WebSocket endpoint at this path'));
+        else {
+          const full = viewers.admit(socket);
+          if (full === undefined) json.handleUpgrade(request, socket, head);
+          else turnAway(full);
+        }
       };
       if (path === '/trpc/binary') guard.afterLookup(request, accept);
       else accept();

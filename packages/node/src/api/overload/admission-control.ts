@@ -20,7 +20,7 @@ export interface AdmissionControlOptions {
 /** The fraction of the limits that may be in use when a call of each priority is admitted. */
 const SHARE_MAX = { replay: 0.5, client: 0.75, peer: 1 } as const;
 
-type Admitted = Pick<CallPolicy, 'priority' | 'servedBy'>;
+type Admitted = Pick<CallPolicy, 'priority' | 'servedBy'> & Partial<Pick<CallPolicy, 'type'>>;
 
 /**
  * Inputs up to this size are exempt from `inputBytesMax`, so that health checks and reads pass while large writes are

@@ -31,7 +31,7 @@ interface Backlog {
   readonly disconnect: () => void;
 }
 
-/** Every connection may hold this much, so that small responses always pass. */
+/** Every connection may hold this much, so that small responses always pass. Very many connections share it. */
 const GUARANTEED_BYTES = 64 * 1024;
 /** With this much unsent, a connection's tails wait. */
 const EVENT_BACKLOG_BYTES = 256 * 1024;
@@ -43,6 +43,7 @@ export class ResponseBudget {
   readonly #bytesMax: number;
   readonly #backlogs = new Set<Backlog>();
   #bytes = 0;
+  #accounts = 0;
 
   constructor(clock: Clock, bytesMax: number = LIMITS.jsonResponseBytesMax) {
     this.#clock = clock;
@@ -51,6 +52,7 @@ export class ResponseBudget {
 
   open(disconnect: () => void, onRelease = () => {}): ResponseAccount {
     const backlog: Backlog = { bytes: 0, progressMs: 0, isClosed: false, disconnect };
+    this.#accounts++;
     return {
       expectRoom: (bytes) => this.#expectRoom(backlog, bytes),
       charge: (bytes) => this.#change(backlog, bytes),
@@ -70,7 +72,7 @@ export class ResponseBudget {
    * held, excluding the new response, so that a response of any size can pass when memory is free.
    */
   #expectRoom(backlog: Backlog, bytes: number): void {
-    if (backlog.bytes + bytes <= GUARANTEED_BYTES) return;
+    if (backlog.bytes + bytes <= this.#guaranteedBytes) return;
     if (this.#bytes >= this.#bytesMax) this.#closeStalled();
     if (this.#bytes < this.#bytesMax && backlog.bytes < this.#bytesMax / 2) return;
     throw new MendlogError('OVERLOADED', 'too many responses are waiting to be sent; request less at once');
@@ -79,7 +81,7 @@ export class ResponseBudget {
   /** Whether a tail may send a page now. Tails leave half of the budget to queries, which cannot wait. */
   #hasRoomForEvent(backlog: Backlog, bytes: number): boolean {
     if (backlog.isClosed || backlog.bytes >= EVENT_BACKLOG_BYTES) return false;
-    if (backlog.bytes + bytes <= GUARANTEED_BYTES) return true;
+    if (backlog.bytes + bytes <= this.#guaranteedBytes) return true;
     if (this.#bytes >= this.#bytesMax / 2) this.#closeStalled();
     return this.#bytes < this.#bytesMax / 2;
   }
@@ -89,11 +91,16 @@ export class ResponseBudget {
     if (backlog.bytes === 0) backlog.progressMs = this.#clock.now();
     backlog.bytes += bytes;
     this.#bytes += bytes;
-    if (backlog.bytes > GUARANTEED_BYTES) this.#backlogs.add(backlog);
+    if (backlog.bytes > this.#guaranteedBytes) this.#backlogs.add(backlog);
     else this.#backlogs.delete(backlog);
   }
 
+  get #guaranteedBytes(): number {
+    return GUARANTEED_BYTES * Math.min(1, LIMITS.connectionsMax / this.#accounts);
+  }
+
   #close(backlog: Backlog): void {
+    if (!backlog.isClosed) this.#accounts--;
     this.#change(backlog, -backlog.bytes);
     backlog.isClosed = true;
   }

@@ -8,7 +8,7 @@
  */
 import { LIMITS } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { FollowPage, FollowRequest } from '@mendlog/transport/tail';
 import type { OpenPages, TailPacing } from '../../protocol/request-caller.ts';
 import { FORWARDED_BYTES } from '../../replica/tails/tail-service.ts';
@@ -23,7 +23,7 @@ export interface Subscriber {
 }
 
 /** Pages up to this size are not counted once they are sent, because the limit on the number of tails bounds them. */
-const SMALL_BYTES = 16 * 1024;
+const SMALL_BYTES = 4 * 1024;
 /** The copies of a page that are in memory: its records and their packed form. */
 const COPIES = 2;
 /**
@@ -89,6 +89,9 @@ export class TailPacer {
   readonly #heldBytesMax: number;
   /** The sources that hold a page in memory, oldest first. */
   readonly #held = new Map<Source, { readonly bytes: number; readonly sinceMs: number }>();
+  /** The sources whose subscriber has not come back for the next page, and since when. Oldest first. */
+  readonly #unread = new Map<Source, number>();
+  #stallCheck: Timer | undefined;
   #heldBytes = 0;
   #opens = 0;
 
@@ -135,7 +138,8 @@ export class TailPacer {
           }
           query = { ...query, cursor: page.cursor };
           // The source keeps its last page until it has read another.
-          this.#hold(source, bytes > SMALL_BYTES ? COPIES * bytes : 0);
+          const keptBytes = bytes > SMALL_BYTES ? COPIES * bytes : 0;
+          this.#hold(source, keptBytes);
           if (bytes > 0) {
             turn.end();
             sink.charge(bytes);
@@ -147,13 +151,30 @@ export class TailPacer {
             page.packed = NO_BYTES;
           };
           if (format === 'binary' && bytes > SMALL_BYTES) this.#runtime.setImmediate(discard);
+          this.#unread.set(source, this.#runtime.now());
+          this.#checkStallsSoon();
           yield page;
+          if (!this.#unread.delete(source) && source.isOpen) this.#hold(source, keptBytes);
           discard();
         }
       } finally {
         this.#park(source);
       }
     }
+  }
+
+  /** While a subscriber is stalled, another node may fill the tail's window, so that counts as held. */
+  #checkStallsSoon(): void {
+    this.#stallCheck ??= this.#runtime
+      .setTimeout(() => {
+        this.#stallCheck = undefined;
+        for (const [source, sinceMs] of this.#unread) {
+          if (this.#runtime.now() - sinceMs < IDLE_MS) return this.#checkStallsSoon();
+          this.#unread.delete(source);
+          if (source.isOpen) this.#hold(source, (this.#held.get(source)?.bytes ?? 0) + FORWARDED_BYTES);
+        }
+      }, IDLE_MS)
+      .unref();
   }
 
   #countOpen(): number {
@@ -178,6 +199,7 @@ export class TailPacer {
   }
 
   #park(source: Source): void {
+    this.#unread.delete(source);
     this.#release(source);
     source[Symbol.dispose]();
   }

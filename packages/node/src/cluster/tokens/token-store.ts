@@ -32,6 +32,8 @@ export class TokenStore {
   /** Tokens whose creation is in flight. They already count toward the token limits. */
   readonly #pending = new Set<TokenEntry>();
   #digest: string | undefined;
+  #nextExpiryMs = 0;
+  #generation = 0;
   #isPartial: boolean;
   /** Whether the tokens in memory are on disk: a write may have failed. */
   #isPersisted = true;
@@ -46,6 +48,15 @@ export class TokenStore {
   get digest(): string {
     this.#digest ??= createHash('sha256').update(this.#tokens.summary).digest('hex').slice(0, 32);
     return this.#digest;
+  }
+
+  /** A number that changes whenever a token may have been revoked or has expired. */
+  get generation(): number {
+    const nowMs = this.nowMs();
+    if (nowMs < this.#nextExpiryMs) return this.#generation;
+    const later = this.entries.map(({ expiresMs }) => expiresMs).filter((expiresMs) => expiresMs > nowMs);
+    this.#nextExpiryMs = Math.min(...later);
+    return ++this.#generation;
   }
 
   get summary(): TokenStatus[] {
@@ -156,6 +167,7 @@ export class TokenStore {
 
   #changed(): void {
     this.#digest = undefined;
+    this.#nextExpiryMs = 0;
     this.#isPersisted = false;
   }
 }

@@ -29,6 +29,7 @@ import { readinessOf } from '../../api/http/livez-readyz.ts';
 import type { CertificateFiles } from '../../api/http/load-and-reload-certificates.ts';
 import type { HttpTimeouts } from '../../api/http/server.ts';
 import { TrustedProxies } from '../../api/http/trusted-proxies.ts';
+import { ViewerConnections } from '../../api/http/viewer-connections.ts';
 import { processMetrics } from '../../api/metrics/process-metrics.ts';
 import { AdmissionControl } from '../../api/overload/admission-control.ts';
 import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.ts';
@@ -164,6 +165,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     clocks,
     tailsMax: options.tailsMax ?? SERVER_DEFAULTS.tailsMax,
   });
+  const viewers = new ViewerConnections({ log, tailsMax: options.tailsMax });
   const records = gatewayRecords(clusterNodes, tails);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
@@ -181,7 +183,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
       clusterNodes,
       { runtime, placement, clocks, access: clusterAccess },
       processMetrics(runtime, log, refusals),
-      () => [tails.usage],
+      () => [tails.usage, viewers.usage],
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),
@@ -207,6 +209,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     readiness: () =>
       readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),
     answers: handlers,
+    viewers,
     answersFor: (identity) => authorizedHandlers(identity, handlers, { runtime, records, appendKeys }),
     access,
     limits: options.limits,

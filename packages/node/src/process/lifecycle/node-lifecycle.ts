@@ -15,6 +15,7 @@ import { drainServer } from '../../api/http/drain-and-shut-down.ts';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.ts';
 import type { ApiServer, ApiServerOptions } from '../../api/http/server.ts';
 import { TrustedProxies } from '../../api/http/trusted-proxies.ts';
+import { ViewerConnections } from '../../api/http/viewer-connections.ts';
 import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.ts';
 import { machineLoad } from '../../api/metrics/machine-load.ts';
 import { limitGauges, processMetrics } from '../../api/metrics/process-metrics.ts';
@@ -108,7 +109,7 @@ export async function startNode<Server extends NodeServer>(
     ...lossTotals(replica.losses),
     refusalReasons: replica.peers.refusalReasons,
     ...running.status(),
-    limits: limitWarnings([...running.limits.latest, replica.tails.usage]),
+    limits: limitWarnings([...running.limits.latest, replica.tails.usage, viewers.usage]),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(replica.foundingZones.isPending
       ? { isApplyingZones: true as const }
@@ -143,6 +144,7 @@ export async function startNode<Server extends NodeServer>(
   });
   let phase: ProcessPhase = 'starting';
   const refusals = new TokenRefusals(runtime, log);
+  const viewers = new ViewerConnections({ log, tailsMax: options.tailsMax, node: replica.self });
   const access = new Authenticator({
     refusals,
     cluster: clusterAccess,
@@ -191,6 +193,8 @@ export async function startNode<Server extends NodeServer>(
         epoch: view.epoch,
       }),
     nodeId: replica.self,
+    viewers,
+    peers: replica.peers,
   });
   const notify = (): void => server.notify();
   view.onChange(notify);
@@ -205,7 +209,7 @@ export async function startNode<Server extends NodeServer>(
   metrics.all.push(
     ...stateGauges(replica, { totals, disk, forecast, gate, faults: server.faults }),
     ...running.gauges,
-    ...limitGauges(async () => [...(await running.limits.forScrape()), replica.tails.usage]),
+    ...limitGauges(async () => [...(await running.limits.forScrape()), replica.tails.usage, viewers.usage]),
     ...processMetrics(replica.runtime, log, refusals),
   );
 

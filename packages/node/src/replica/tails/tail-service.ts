@@ -5,6 +5,7 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import { itemsOf } from '@mendlog/transport/items';
+import { refusesCursorIds } from '@mendlog/transport/previous-release';
 import type { Runtime } from '@mendlog/transport/runtime';
 import {
   type ChangesPage,
@@ -43,12 +44,14 @@ export class TailService implements Tails {
   readonly #parts: TailServiceParts;
   /** The tag of each peer's store. */
   readonly #stores = new Map<string, number>();
+  readonly #upgraded = new Set<string>();
   #open = 0;
 
   constructor(parts: TailServiceParts) {
     this.runtime = parts.runtime;
     this.#parts = parts;
     parts.peers.onHeartbeat((node, { storeId }) => this.#stores.set(node, storeTag(storeId)));
+    parts.peers.onHeartbeat((node, beat) => this.#upgraded[refusesCursorIds(beat) ? 'delete' : 'add'](node));
   }
 
   get usage(): LimitUsage {
@@ -64,6 +67,14 @@ export class TailService implements Tails {
 
   nowMs(): number {
     return this.#parts.clocks.stampMs();
+  }
+
+  /** A gateway does not know the release of the other gateways. */
+  mayMeetPreviousRelease(): boolean {
+    const { own, peers } = this.#parts;
+    return (
+      own === undefined || peers.nodeIds.some((node) => node !== peers.self && !this.#upgraded.has(node))
+    );
   }
 
   changes(request: ChangesRequest, signal: AbortSignal | undefined): AsyncIterable<ChangesPage> {

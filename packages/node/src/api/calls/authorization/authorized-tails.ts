@@ -10,6 +10,7 @@ export function authorizedTails(identity: Identity, tails: Tails): Tails {
     runtime: tails.runtime,
     admit: () => tails.admit(),
     nowMs: () => tails.nowMs(),
+    mayMeetPreviousRelease: () => tails.mayMeetPreviousRelease(),
     follow(request, signal) {
       expectPartition(identity, 'read', request.partition);
       return tails.follow({ ...request, partition: fullName(identity, request.partition) }, signal);

@@ -12,7 +12,7 @@ import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '.
 import { query, Text } from '../json-call.ts';
 
 const LimitWarningShape = z.object({
-  /** The limit's name: `consumers`, `partitionConsumers` or `tails`. A later release may add others. */
+  /** The limit's name: `consumers`, `partitionConsumers`, `tails` or `openFiles`. A later release may add others. */
   limit: z.string(),
   used: z.int(),
   max: z.int(),

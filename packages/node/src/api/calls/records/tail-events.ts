@@ -10,6 +10,7 @@ import {
   type QueryRow,
 } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { compatibleEventId, cursorInEventId } from '@mendlog/transport/previous-release';
 import { uidOf } from '@mendlog/transport/record-uid';
 import {
   AT_END,
@@ -126,7 +127,9 @@ export async function* tailEvents(
       const missed = { gaps: gaps.splice(0), ...(lost.length > 0 && { lost: lost.splice(0) }) };
       const data = { partitionId: partition, records, ...missed, ...first };
       first = undefined;
-      yield { id: textOf(page.cursor), data };
+      const text = textOf(page.cursor);
+      const isMixed = isOne && tails.mayMeetPreviousRelease();
+      yield { id: isMixed ? compatibleEventId(text, page.cursor, start.sinceMs) : text, data };
     }
     // Yield to the event loop, because a backlog on this node is read without any asynchronous I/O.
     await tails.runtime.nextIteration();
@@ -141,10 +144,9 @@ function startOf(name: string, { from, lastEventId }: TailRequest, end: Cursor):
   return from === 'end' || from === 'now' ? { from: end } : parseCursor(name, from);
 }
 
-/** The IDs of earlier releases are cursor objects, in base64url. */
 function startAfterEvent(name: string, id: string): TailStart {
   try {
-    return parseCursor(name, id.includes('.') ? id : JSON.parse(Buffer.from(id, 'base64url').toString()));
+    return parseCursor(name, cursorInEventId(id));
   } catch {
     throw new MendlogError('BAD_REQUEST', 'lastEventId is not the id of an event of this subscription');
   }

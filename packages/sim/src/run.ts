@@ -33,13 +33,14 @@ import { HealingHistoryWorkload } from './workloads/healing-history.ts';
 import { idempotencyWorkloads } from './workloads/idempotency.ts';
 import { MembersWorkload } from './workloads/members.ts';
 import { PartitionsWorkload } from './workloads/partitions.ts';
+import { patternConsumerWorkload } from './workloads/pattern-consumer.ts';
 import { Recorder } from './workloads/recorder.ts';
 import { RecordsWorkload } from './workloads/records.ts';
 import { expiryWorkload, retentionWorkload } from './workloads/retention.ts';
 import { rulesWorkload } from './workloads/rules.ts';
 import { SearchWorkload } from './workloads/search.ts';
 import { serialWorkloads } from './workloads/serial.ts';
-import { TailWorkload } from './workloads/tails.ts';
+import { type TailPlan, TailWorkload } from './workloads/tails.ts';
 import { TokensWorkload } from './workloads/tokens.ts';
 import { VerificationWorkload } from './workloads/verification.ts';
 import { wholeWritesWorkload } from './workloads/whole-writes.ts';
@@ -139,14 +140,12 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   await Promise.all(cluster.machines.map((machine) => machine.start()));
 
   const context = { cluster, monitors, recorder: new Recorder(world) };
-  const tail =
-    ['records', 'serial'].includes(scenario.simulation) && world.randomOf('tails').chance(0.5)
-      ? new TailWorkload(context)
-      : undefined;
+  const tails = tailsOf(context).map((plan) => new TailWorkload(context, plan));
   const degraded = scenario.degradation && new DegradedRun(context, scenario.degradation);
   const workloads: Workload[] = [
     ...(degraded?.workloads ?? workloadsOf(context)),
-    ...(tail === undefined ? [] : [tail]),
+    ...tails,
+    ...(scenario.hasAllReaders ? [patternConsumerWorkload(context)] : []),
     ...(scenario.simulation === 'serial' && world.randomOf('consumers').chance(0.5)
       ? scenario.partitions.map((partition) => wholeWritesWorkload(partition, context))
       : []),
@@ -155,7 +154,6 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   let running = workloads.length;
   for (const workload of workloads)
     void (async () => {
-      if (workload === tail) await scheduler.sleep(world.randomOf('tails').below(scenario.durationMs / 2));
       while (isWorking) await workload.step();
       running--;
     })();
@@ -172,8 +170,6 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     );
     return results.every(Boolean);
   };
-  const tailBehind = (since: 'begin' | 'call') => (): string | undefined =>
-    tail?.missing(since).length ? `a tail lacks ${tail.missing(since).slice(0, 5)}` : undefined;
 
   const isHealed =
     (await world.eventually('I16', () =>
@@ -188,7 +184,6 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   if (isHealed) {
     checkDisks(context);
     await succeed('read');
-    if (await world.eventually('I14', tailBehind('begin'))) await world.eventually('I42', tailBehind('call'));
   }
   checkHistories(context, finals);
   checkProgress?.();
@@ -203,7 +198,8 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     if (how < 0.25) isolate(cluster, machine);
     else if (how < 0.5) cluster.network.cut(linksBetween([machine.id], peers));
     else await machine.shutDown();
-    if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind('begin'), FAILOVER_MS);
+    if (await succeed('write', FAILOVER_MS))
+      await Promise.all(tails.map((tail) => world.eventually('I16', () => tail.missing(), FAILOVER_MS)));
   } else if (scenario.epilogue === 'no epilogue') {
     for (const workload of workloads) await workload.epilogue?.();
   } else if (scenario.epilogue === 'restore of all') {
@@ -216,6 +212,20 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     cluster.observeWith(new Monitors(cluster));
     await EPILOGUES[scenario.epilogue](cluster);
   }
+}
+
+function tailsOf({ cluster: { scenario, world } }: WorkloadContext): TailPlan[] {
+  const { simulation, partitions, hasAllReaders } = scenario;
+  const random = world.randomOf('tails');
+  if (hasAllReaders)
+    return [
+      { partition: random.of(partitions) },
+      { partition: random.of(partitions), consistency: 'ONE' },
+      {},
+    ];
+  return ['records', 'serial'].includes(simulation) && random.chance(0.5)
+    ? [{ partition: partitions[0] }]
+    : [];
 }
 
 function workloadsOf(context: WorkloadContext): Workload[] {

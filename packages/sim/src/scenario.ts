@@ -51,6 +51,7 @@ export const SIMULATIONS = [
   'erasure',
   'wipes',
   'serial',
+  'readers',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -80,7 +81,10 @@ export interface Scenario {
     | 'rollbacks'
     | 'late-jobs'
     | 'reconnection'
+    | 'readers'
   >;
+  /** Adds a tail, a tail at ONE, a pattern tail and a pattern consumer to the workload. */
+  readonly hasAllReaders?: boolean;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
   /** Clients mostly append, and every block store compresses. */
@@ -376,15 +380,26 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /**
-   * Workers that share the partitions of a pattern. The low limits make idle tails share their polls, and make a cursor
-   * advance its positions at the replicas record by record.
-   */
+  /** Every kind of reader, beside the workload of another simulation. A quarter of the runs have five replicas. */
+  readers(random) {
+    const kinds = { records: 6, members: 2, serial: 2, consumers: 1, retention: 1, erasure: 1, blocks: 0.5 };
+    const kind = random.weighted(kinds);
+    const hasFive = kind !== 'members' && random.chance(0.25);
+    let base = SCENARIOS[kind](random);
+    while (hasFive && base.node.replicationFactor < 5) base = SCENARIOS[kind](random);
+    // A cursor is larger than the smallest write queues.
+    const limits = { ...base.limits, writeQueueBytesMax: 8000, deliveredRunsMax: random.of([1, 1024]) };
+    // Readers multiply the messages of each write. Only two coordinators need a high rate, to overtake each other.
+    const thinkMsMax = Math.max(base.thinkMsMax, base.blocked.length > 0 ? 16 : 120);
+    return { ...base, limits, thinkMsMax, hasAllReaders: true };
+  },
+
+  /** Workers that share the partitions of a pattern. The low limit makes them forget what they have delivered. */
   groups: (random) => ({
     ...SCENARIOS.rollbacks(random),
     simulation: 'groups',
     node: { replicationFactor: 3, access: 'open' },
-    limits: { probedTailsMax: 1, deliveredRunsMax: random.of([1, 32]) },
+    limits: { deliveredRunsMax: random.of([1, 32]) },
     callsMax: 1000,
     clients: 1,
     thinkMsMax: 400,

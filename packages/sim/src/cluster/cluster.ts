@@ -127,7 +127,10 @@ export class Cluster {
   }
 
   /** Creates a client in a simulated process of its own. Without a token, it authenticates with the cluster secret. */
-  connect(host: string, options: Partial<Pick<ClientOptions, 'token' | 'nodes'>> = {}): Client {
+  connect(
+    host: string,
+    options: Partial<Pick<ClientOptions, 'token' | 'nodes' | 'consistency'>> = {},
+  ): Client {
     this.clientHosts.push(host);
     return createClientOn(this.network.portsOf(new SimProcess(this.world, host)), {
       nodes: Object.values(this.#urls),

@@ -141,7 +141,7 @@ export class Monitors implements NodeObserver {
     };
     const watchedWriteAll: typeof writeAll = async (input, caller) => {
       const onOutcomes = decodePacked(input.packed).map((group) =>
-        this.#replicas.writing(machine, group, false),
+        this.#replicas.writing(machine, group, {}),
       );
       const outcomes = await writeAll(input, caller);
       for (const [i, outcome] of outcomes.entries()) onOutcomes[i]?.(outcome);
@@ -149,8 +149,11 @@ export class Monitors implements NodeObserver {
     };
     Object.assign(batches, {
       writeAll: watchedWriteAll,
-      write: this.#watched(batches.write, (group) =>
-        this.#replicas.writing(machine, group, coordinates(machine, group.partition)),
+      write: this.#watched(batches.write, (group, isCausal) =>
+        this.#replicas.writing(machine, group, {
+          isCoordinated: coordinates(machine, group.partition),
+          isCausal,
+        }),
       ),
       settle: this.#watched(settle, (group) => this.#replicas.settling(machine, group)),
       scan: watchedScan,
@@ -158,7 +161,9 @@ export class Monitors implements NodeObserver {
     });
     if (this.#cluster.scenario.members !== undefined) this.membership.serving(machine, peer);
     Object.assign(peer, {
-      write: this.#watched(peer.write, (group) => this.#replicas.writing(machine, group, true)),
+      write: this.#watched(peer.write, (group, isCausal) =>
+        this.#replicas.writing(machine, group, { isCoordinated: true, isCausal }),
+      ),
     });
   }
 
@@ -185,11 +190,11 @@ export class Monitors implements NodeObserver {
 
   #watched(
     write: WriteHandler,
-    watch: (group: PackedGroup) => (outcome: WriteOutcome) => void,
+    watch: (group: PackedGroup, isCausal: boolean) => (outcome: WriteOutcome) => void,
   ): WriteHandler {
     return async (input, caller) => {
       const groups = decodePacked(input.packed);
-      const onOutcomes = groups.map(watch);
+      const onOutcomes = groups.map((group) => watch(group, input.order === 'causal'));
       const packed = await write(input, caller);
       for (const [i, outcome] of unpackOutcomes(packed).entries()) onOutcomes[i]?.(outcome);
       for (const { partition } of groups) this.#checkReplicas(partition);

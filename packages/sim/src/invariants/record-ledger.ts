@@ -27,6 +27,11 @@ export interface LedgerRecord extends KeyClaim, StoredRecord {
   acknowledgedMs: number;
   /** When the request that was acknowledged reached its node, or 0 if an earlier one may have stored it. */
   requestedMs: number;
+  /** When a disk first stored the record, in virtual time. */
+  readonly storedMs: number;
+  /** Whether it was acknowledged at a level that needs a majority, and whether it was written in causal order. */
+  hasMajority: boolean;
+  isCausal: boolean;
 }
 
 /** An upper bound on the time from a record's timestamp to its first flush. */
@@ -42,6 +47,10 @@ export class RecordLedger {
 
   constructor(world: World) {
     this.#world = world;
+  }
+
+  get partitions(): string[] {
+    return [...this.#partitions.keys()];
   }
 
   /** Registers a record that a disk was asked to store, and returns its ledger entry. */
@@ -69,6 +78,9 @@ export class RecordLedger {
       writtenMs,
       acknowledgedMs: Number.POSITIVE_INFINITY,
       requestedMs: 0,
+      storedMs: this.#world.scheduler.nowMs,
+      hasMajority: false,
+      isCausal: false,
     };
     rivals.push(record);
     this.#rivals.set(unit, rivals);

@@ -21,13 +21,25 @@ import {
   itemsOf,
   type PackedGroup,
 } from '@mendlog/core';
-import { acknowledgementsNeeded, type Level, responsesNeeded, type WriteOutcome } from '@mendlog/core/quorum';
+import {
+  acknowledgementsNeeded,
+  type Level,
+  majorityOf,
+  responsesNeeded,
+  type WriteOutcome,
+} from '@mendlog/core/quorum';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type Disk, recordName, type StoredRecord } from '../cluster/disk.ts';
 import type { Machine } from '../cluster/machine.ts';
 import { outcomeOf } from '../history/error-outcome.ts';
 import { kindOfPartition } from '../scenario.ts';
 import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.ts';
+
+interface Acknowledgement extends Pick<LedgerRecord, 'requestedMs' | 'hasMajority' | 'isCausal'> {
+  readonly needed: number;
+  /** Whether a hint is enough. */
+  readonly isCarried: boolean;
+}
 
 export class ReplicaMonitor {
   readonly #cluster: Cluster;
@@ -78,8 +90,7 @@ export class ReplicaMonitor {
   writing(
     machine: Machine,
     group: PackedGroup,
-    isCoordinated: boolean,
-    settles = false,
+    { isCoordinated = false, settles = false, isCausal = false },
   ): (outcome: WriteOutcome) => void {
     const { partition } = group;
     const arrival = this.#arrivals++;
@@ -102,11 +113,20 @@ export class ReplicaMonitor {
         return;
       }
       const { firstCounter, origin, level } = outcome;
-      const needed = acknowledgementsNeeded(level, Math.min(replicasBefore, this.#fewestReplicas(partition)));
+      const replicas = Math.min(replicasBefore, this.#fewestReplicas(partition));
+      const needed = acknowledgementsNeeded(level, replicas);
+      // The only replica may get company before it has passed the record on.
+      const hasMajority = level !== 'ANY' && level !== 'ONE' && needed >= majorityOf(replicas);
       for (let i = 0; i < group.ends.length; i++)
         this.#acknowledged(
           { partition, version: { counter: firstCounter + i, origin } },
-          { needed, requestedMs: isRetry ? 0 : requestedMs, isCarried: level === 'ANY' },
+          {
+            needed,
+            requestedMs: isRetry ? 0 : requestedMs,
+            isCarried: level === 'ANY',
+            hasMajority,
+            isCausal,
+          },
         );
       // A retry may be acknowledged at the version of an earlier attempt.
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
@@ -132,7 +152,7 @@ export class ReplicaMonitor {
   settling(machine: Machine, group: PackedGroup): (outcome: WriteOutcome) => void {
     const { partition } = group;
     const { nowMs } = this.#cluster.world.scheduler;
-    const onOutcome = this.writing(machine, group, false, true);
+    const onOutcome = this.writing(machine, group, { settles: true });
     return (outcome) => {
       if (outcome.ok) return onOutcome(outcome);
       if (!outcome.error.details?.isMissing || kindOfPartition(partition) !== 'strict') return;
@@ -236,14 +256,11 @@ export class ReplicaMonitor {
     };
   }
 
-  #acknowledged(
-    stored: StoredRecord,
-    { needed, requestedMs, isCarried }: { needed: number; requestedMs: number; isCarried: boolean },
-  ): void {
+  #acknowledged(stored: StoredRecord, { needed, isCarried, ...write }: Acknowledgement): void {
     const { partition, version } = stored;
     const record = this.#ledger.find(partition, version);
     if (record !== undefined && record.acknowledgedMs === Number.POSITIVE_INFINITY)
-      Object.assign(record, { requestedMs, acknowledgedMs: this.#cluster.world.scheduler.nowMs });
+      Object.assign(record, { ...write, acknowledgedMs: this.#cluster.world.scheduler.nowMs });
     const holders = this.#holdersOf(stored);
     if (holders.length >= needed || (isCarried && this.#allDisks().some((disk) => carries(disk, stored))))
       return;

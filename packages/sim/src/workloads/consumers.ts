@@ -2,12 +2,13 @@
  * Two processes that share a consumer, while retention and purges wait for it. They stop, crash and fail at random.
  *
  * I21: every acknowledged record that nothing has replaced is handled, and so is every deletion. A key that exists
- * throughout a listing appears in it exactly once.
+ * throughout a listing appears in it exactly once. I44: the records come in order.
  */
 
 import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { formatVersion, toMendlogError } from '@mendlog/core';
+import { Deliveries } from '../invariants/deliveries.ts';
 import { compareClaims } from '../invariants/record-ledger.ts';
 import { losesData } from '../scenario.ts';
 import type { Random } from '../world/random.ts';
@@ -29,6 +30,7 @@ export class ConsumersWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #operator: Client;
   readonly #handled = new Set<string>();
+  readonly #deliveries: Deliveries;
   readonly #processes = new Map<number, Process>();
   /** The keys of LISTED whose put was acknowledged. */
   readonly #existing = new Set<string>();
@@ -36,10 +38,13 @@ export class ConsumersWorkload implements Workload {
   #heldSinceMs = Number.POSITIVE_INFINITY;
   #appended = 0;
   readonly #random: Random;
+  readonly #isPattern: boolean;
 
   constructor(context: WorkloadContext) {
     this.#random = context.cluster.world.randomOf('consumers');
+    this.#isPattern = this.#random.chance(0.3);
     this.#context = context;
+    this.#deliveries = new Deliveries('consumer', context);
     this.#operator = context.cluster.connect('operator');
   }
 
@@ -59,6 +64,7 @@ export class ConsumersWorkload implements Workload {
       const missing = this.#missing();
       return missing.length === 0 ? undefined : `a consumer has not handled ${missing.slice(0, 5)}`;
     });
+    this.#deliveries.checkOrder([PARTITION]);
     return true;
   }
 
@@ -99,6 +105,7 @@ export class ConsumersWorkload implements Workload {
     const stop = new AbortController();
     this.#processes.set(number, { client, stop });
     const handle: ConsumeHandler<{ readonly version: string }> = async (records, { signal }) => {
+      for (const { version } of records) this.#deliveries.add(PARTITION, version);
       await world.scheduler.sleep(this.#random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
       if (this.#random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
       for (const { version } of records) this.#handled.add(version);
@@ -112,13 +119,13 @@ export class ConsumersWorkload implements Workload {
       onGap() {},
       onLost() {},
     };
-    client
-      .partition(PARTITION, { codec: textCodec })
-      .consume(NAME, handle, options)
-      .catch((thrown: unknown) => {
-        if (!stop.signal.aborted)
-          world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
-      });
+    (this.#isPattern
+      ? client.consume('held-*', NAME, handle, { ...options, codec: textCodec })
+      : client.partition(PARTITION, { codec: textCodec }).consume(NAME, handle, options)
+    ).catch((thrown: unknown) => {
+      if (!stop.signal.aborted)
+        world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
+    });
   }
 
   /**

@@ -3,9 +3,10 @@
  * some of the partitions.
  *
  * I29: no worker exceeds its concurrency, and every acknowledged record of the other partitions is handled. On the
- * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing, the periodic
- * sweep finds a late record, a record is tried no more than `attemptsMax` times, no slot stays unused while work
- * waits, and rival coordinators give a lease to at most one worker.
+ * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing, a late
+ * record is found at once, a trim of a new partition is reported, a record is tried no more than `attemptsMax` times, no
+ * slot stays unused while work waits, and rival coordinators give a lease to at most one worker. I44: each partition's
+ * records come in order.
  */
 
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
@@ -13,16 +14,15 @@ import { poolOf } from '@mendlog/client/internal';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
+import { Deliveries } from '../invariants/deliveries.ts';
 import type { Random } from '../world/random.ts';
 import type { Workload, WorkloadContext } from './workload.ts';
 
 const WORKERS = [1, 2, 3];
 const CONCURRENCY = 2;
 const TENANTS = 8;
-/**
- * The deadline for handling a record: long enough for two of a worker's periodic sweeps over partitions without lag.
- */
-const CATCH_UP_MS = 130_000;
+/** The deadline for a running worker to find a change. It is too short for any periodic sweep. */
+const FINDING_MS = 2000;
 const BACKLOG = 40;
 const ATTEMPTS_MAX = 3;
 
@@ -39,6 +39,7 @@ export class GroupsWorkload implements Workload {
   /** The acknowledged records, as `PARTITION/VERSION`. */
   #acknowledged: string[] = [];
   readonly #handled: string[] = [];
+  readonly #deliveries: Deliveries;
   /** Partitions with a failed drop, which may still take effect. */
   readonly #doomed = new Set<string>();
   readonly #random: Random;
@@ -46,6 +47,7 @@ export class GroupsWorkload implements Workload {
   constructor(context: WorkloadContext) {
     this.#random = context.cluster.world.randomOf('groups');
     this.#context = context;
+    this.#deliveries = new Deliveries('worker', context);
     this.#operator = context.cluster.connect('operator');
     for (const number of WORKERS) this.#start(number);
   }
@@ -73,7 +75,9 @@ export class GroupsWorkload implements Workload {
       );
       return record && `no worker has handled ${record}`;
     };
-    await this.#context.cluster.world.eventually('I29', missing, CATCH_UP_MS);
+    await this.#context.cluster.world.eventually('I29', missing);
+    const { partitions } = this.#context.monitors.ledger;
+    this.#deliveries.checkOrder(partitions);
     return true;
   }
 
@@ -81,7 +85,8 @@ export class GroupsWorkload implements Workload {
     await this.#stopAll();
     await this.#checkAttempts();
     await this.#checkSlots();
-    if (this.#random.chance(0.3)) await this.#checkSweep();
+    await this.#checkLateRecords();
+    await this.#checkRemoval();
     await this.#checkRivalCoordinators();
     await this.#checkRenewalElsewhere();
     await this.#checkDeploy();
@@ -134,29 +139,56 @@ export class GroupsWorkload implements Workload {
   }
 
   /**
-   * Checks that the periodic sweep finds a late record. The record arrives below the consumer's position in a partition
-   * that no worker holds, so the partition's lag stays zero.
+   * Checks that records are found that arrive below the consumer's position, and so leave the head as it is: one while
+   * a worker runs, and one while nothing dispatches.
    */
-  async #checkSweep(): Promise<void> {
+  async #checkLateRecords(): Promise<void> {
     const { world, machines } = this.#context.cluster;
-    const handled: string[] = [];
-    const until = (count: number): Promise<unknown> =>
-      world.eventually(
-        'I29',
-        () => (handled.length >= count ? undefined : 'a record is never swept up'),
-        CATCH_UP_MS,
+    let handled = 0;
+    const until = (count: number, timeoutMs?: number): Promise<unknown> =>
+      world.eventually('I29', () => (handled >= count ? undefined : 'a late record is not found'), timeoutMs);
+    const plant = async (counter: number): Promise<void> => {
+      const frame = encodeFrame({
+        version: { counter, origin: ORIGIN_LOWEST },
+        timeMs: 0,
+        value: Buffer.from('0'),
+      });
+      for (const { node } of machines) await node?.storage.store.apply([packItems('late.0', [frame])], []);
+    };
+    for (let i = 0; i < 3; i++) await this.#fill('late', 1);
+    {
+      await using _worker = this.#oneSlot('late', () => handled++);
+      await until(1);
+      await world.scheduler.sleep(500);
+      handled = 0;
+      await plant(1);
+      await until(1, FINDING_MS);
+      await world.scheduler.sleep(500);
+    }
+    await world.scheduler.sleep(1000);
+    await plant(2);
+    handled = 0;
+    await using _worker = this.#oneSlot('late', () => handled++);
+    await until(1, FINDING_MS);
+  }
+
+  /** Checks that a gap is reported for a partition that was written and emptied while no worker ran. */
+  async #checkRemoval(): Promise<void> {
+    const { world } = this.#context.cluster;
+    let [hasRun, hasGap] = [false, false];
+    const options = { onCaughtUp: () => (hasRun = true), onGap: () => (hasGap = true) };
+    {
+      await using _worker = this.#oneSlot('brief', () => {}, options);
+      await world.eventually('I29', () =>
+        hasRun ? undefined : 'a worker without partitions does not catch up',
       );
-    await this.#fill('late', 2);
-    await using _worker = this.#oneSlot('late', (partition) => handled.push(partition));
-    await until(2);
-    const frame = encodeFrame({
-      version: { counter: 1, origin: ORIGIN_LOWEST },
-      timeMs: 0,
-      value: Buffer.from('0'),
-    });
-    for (const { node } of machines)
-      await node?.storage.store.apply([packItems(handled[0] ?? '', [frame])], []);
-    await until(3);
+    }
+    await world.scheduler.sleep(1000);
+    const partition = this.#operator.partition('brief.0');
+    await partition.trim((await partition.append(0)).id);
+    await world.scheduler.sleep(500);
+    await using _worker = this.#oneSlot('brief', () => {}, options);
+    await world.eventually('I29', () => (hasGap ? undefined : 'a trim is not reported'), FINDING_MS);
   }
 
   /** Checks that a lease gets at most one owner although every node acts as the consumers' coordinator at once. */
@@ -204,7 +236,7 @@ export class GroupsWorkload implements Workload {
     const settings = { ...options, concurrency: 1, signal: stop.signal, onError(): void {} };
     const ended = this.#operator.consume(
       `${prefix}.*`,
-      'deliver',
+      prefix,
       (_, { partition }) => handle(partition),
       settings,
     );
@@ -263,6 +295,7 @@ export class GroupsWorkload implements Workload {
         'group.*',
         'deliver',
         async (records, { partition, markHandled }) => {
+          for (const { version } of records) this.#deliveries.add(partition, version);
           if (++running > CONCURRENCY) world.violated('I29', `worker ${number} runs ${running} handlers`);
           await world.scheduler.sleep(this.#random.of([5, 50, 200]));
           running--;
@@ -279,7 +312,7 @@ export class GroupsWorkload implements Workload {
           batchRecordsMax: 3,
           signal: stop.signal,
           onError() {},
-          onGap() {},
+          onGap: this.#deliveries.onGap,
           onLost() {},
         },
       )

@@ -20,6 +20,8 @@ export interface Term {
   readonly sinceMs?: number | undefined;
   /** The first pages from the cursor, if they came with the term. */
   readonly pages?: readonly FollowPage[] | undefined;
+  /** The dispatcher's number for a turn. */
+  readonly turn?: number | undefined;
 }
 
 /** Reports the first transient error of an outage, and rethrows a permanent one. */

@@ -12,9 +12,8 @@ import { expectTransient, HeldLease, type LeaseOutage, type Progress, type Term 
 
 type Delivery = Pick<BatchDelivery<never>, 'deliver' | 'onIdle' | 'busySinceMs' | 'retryAtMs'>;
 
-export interface TurnCommit extends Partial<Progress> {
+export interface TurnCommit extends Partial<Progress>, Pick<Term, 'generation' | 'turn'> {
   readonly partition: string;
-  readonly generation: string;
   /** Ends the turn. The partition gets none for this long. */
   readonly restMs?: number | undefined;
 }
@@ -142,7 +141,7 @@ export class PartitionTurn extends HeldLease {
   }
 
   protected async commit(
-    { generation }: Term,
+    { generation, turn }: Term,
     progress: Progress | undefined,
     releases: boolean,
   ): Promise<boolean> {
@@ -158,7 +157,7 @@ export class PartitionTurn extends HeldLease {
       this.#isFinishing = true;
       this.#host.finished(nowMs - this.#beganMs);
     }
-    const isHeld = await this.#host.commit({ partition, generation, ...progress, restMs });
+    const isHeld = await this.#host.commit({ partition, generation, turn, ...progress, restMs });
     this.#isReleased = isLast;
     return isHeld && !this.#isLost;
   }

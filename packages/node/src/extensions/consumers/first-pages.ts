@@ -13,7 +13,7 @@ const WAIT_MS = 100;
 export async function withFirstPages(
   tails: TailSource,
   turns: readonly Turn[],
-  isSmall: (turn: Turn) => boolean,
+  isSmall: (turn: Turn, index: number) => boolean,
 ): Promise<Turn[]> {
   const pagesOf = new Map<Turn, FollowPage[]>();
   const late = new AbortController();

@@ -4,20 +4,24 @@
  */
 import { chunksOf } from '@mendlog/core';
 import {
-  type ConsumerStore,
   consumerId,
   PATTERN_GENERATION,
   type Progress,
   READ_CONSUMERS_MAX,
+  type Selection,
 } from './consumer-store.ts';
 import type { Due } from './due-partitions.ts';
 import type { TakeRequest } from './messages.ts';
+import type { SweepParts } from './pattern-sweep.ts';
+import { type PatternWorker, selects } from './pattern-worker.ts';
+import { refusalOf } from './positions.ts';
 
-interface FirstRun extends Pick<TakeRequest, 'name' | 'from'> {
-  readonly principal: string | undefined;
-  readonly nowMs: number;
-  /** Whether the consumer has run before on some of its partitions. `from: 'end'` then skips nothing. */
-  readonly hasRun: boolean;
+interface FirstRun {
+  readonly worker: PatternWorker;
+  /** The selections with which the consumer has run before. */
+  readonly started: readonly Selection[];
+  /** Whether the consumer has a position in one of the worker's partitions. */
+  readonly hasPositions: boolean;
 }
 
 /** The position of a partition that is newer than the consumer. */
@@ -26,13 +30,25 @@ export function newPosition(from: TakeRequest['from'], principal: string | undef
   return { generation: PATTERN_GENERATION, position: 0, startsAfter: 0, sinceMs, principal };
 }
 
-/** Stores a start for each of these partitions that has no position and needs one. */
+/** Stores a start for each of these partitions that is the worker's, has no position and needs one. */
 export async function storeStarts(
-  stored: ConsumerStore,
-  existing: readonly Due[],
-  run: FirstRun,
+  { stored, records }: SweepParts,
+  listed: readonly Due[],
+  { worker, started, hasPositions }: FirstRun,
 ): Promise<void> {
-  const { name, from, principal, nowMs, hasRun } = run;
+  const { caller, selection } = worker;
+  const { name, from } = worker.request;
+  const nowMs = records.tails.nowMs();
+  const existing = listed.filter(
+    ({ partition }) =>
+      worker.sees(partition) &&
+      !started.some((other) => selects(other, partition)) &&
+      refusalOf(caller, { partition, name }) === undefined,
+  );
+  // In ff76e69, a first run that found no partition stored a position under the pattern's prefix.
+  const marks = selection.patterns.map((pattern) => consumerId(pattern.replace('*', '') || '-', name));
+  // Once the consumer has run on some of its partitions, `from: 'end'` skips nothing.
+  const hasRun = started.length > 0 || hasPositions || (await stored.read(marks)).some(Boolean);
   const startOf = ({ head, trimmedTo, state, hasDiffered }: Due): Partial<Progress> | undefined => {
     if (typeof from === 'number') return { startsAfter: undefined };
     if (from === 'start' || hasRun) return trimmedTo > 0 ? { startsAfter: trimmedTo } : undefined;
@@ -42,10 +58,11 @@ export async function storeStarts(
   };
   for (const chunk of chunksOf(existing.filter(startOf), READ_CONSUMERS_MAX)) {
     const ids = chunk.map(({ partition }) => consumerId(partition, name));
-    const found = await stored.read(ids);
+    const [found, restrictions] = await Promise.all([stored.read(ids), stored.restrictions(ids)]);
     const starts = chunk.flatMap((change, i): [string, Progress][] =>
-      found[i] === undefined
-        ? [[ids[i] as string, { ...newPosition(from, principal), ...startOf(change) }]]
+      found[i] === undefined &&
+      refusalOf(caller, { partition: change.partition, name, tokens: restrictions[i] }) === undefined
+        ? [[ids[i] as string, { ...newPosition(from, caller.callerPrincipal), ...startOf(change) }]]
         : [],
     );
     await stored.writeProgress(starts);

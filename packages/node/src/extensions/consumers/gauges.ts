@@ -1,6 +1,6 @@
 /** Gauges of the consumers. Only the node that coordinates them exports these, so each consumer has one series. */
 
-import { cursorPages } from '@mendlog/core';
+import { cursorPages, LIMITS } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Metric } from '../../api/metrics/metric-text.ts';
@@ -64,6 +64,8 @@ async function coordinatedConsumers(sources: GaugeSources): Promise<ConsumerStat
       .list({ prefix: '', after, limit: 1000 }, caller)
       .catch(() => ({ consumers: [], next: undefined })),
   );
-  for await (const { consumers } of pages) all.push(...consumers);
+  // A pattern has a position in each of its partitions, however many those are.
+  for await (const { consumers } of pages)
+    all.push(...consumers.filter(({ lag }) => all.length < LIMITS.consumersMax || lag !== 0));
   return all;
 }

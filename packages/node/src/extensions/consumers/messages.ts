@@ -54,6 +54,8 @@ export interface Turn extends Lease {
   readonly partition: string;
   /** The first pages from the cursor, if the backlog is small. They save the worker a subscription. */
   readonly pages?: readonly FollowPage[] | undefined;
+  /** The number that its commits carry. */
+  readonly turn: number | undefined;
 }
 
 export interface TakeResponse {
@@ -75,6 +77,7 @@ export const CommitRequest = z.object({
       z.object({
         partition: PartitionId,
         generation: Id,
+        turn: Counter.optional(),
         cursor: CursorShape.optional(),
         hasUsedTime: z.boolean().optional(),
         /** Whether the cursor covers what the partition held when the turn began, and the state, if it covers all. */

@@ -4,8 +4,9 @@ import { originalCallerOf } from '../../protocol/identity.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import { patternKey } from './consumer-store.ts';
 import type { CommitRequest, TakeRequest, TakeResponse } from './messages.ts';
-import { type DispatcherParts, PatternDispatcher, selects } from './pattern-dispatcher.ts';
+import { type DispatcherParts, PatternDispatcher } from './pattern-dispatcher.ts';
 import { commitTurns } from './pattern-turns.ts';
+import { selects } from './pattern-worker.ts';
 import { refusalOf } from './positions.ts';
 
 export class PatternConsumers {
@@ -32,16 +33,25 @@ export class PatternConsumers {
     for (const dispatcher of this.#named(name)) dispatcher.revoke(partition);
   }
 
-  /** Call when a position is removed. The next run is then a first one again, as far as this partition goes. */
-  async forget(partition: string, name: string): Promise<void> {
+  /**
+   * Call when a position is removed. The next run is then a first one again, as far as this partition goes. Resolves to
+   * whether a consumer over patterns had the partition.
+   */
+  async forget(partition: string, name: string): Promise<boolean> {
     const { stored } = this.#parts;
+    let isFound = false;
     for (const key of await stored.patternKeys(patternKey(name, undefined))) {
       const pattern = await stored.pattern(key);
       const started = pattern?.started.filter((selection) => !selects(selection, partition)) ?? [];
       if (pattern === undefined || started.length === pattern.started.length) continue;
-      const isUnused = started.length === 0 && !this.#dispatchers.get(name)?.has(key);
-      await stored.writePattern(key, isUnused ? undefined : { ...pattern, dispatcher: '', started });
+      this.#dispatchers.get(name)?.get(key)?.close();
+      await stored.writePattern(
+        key,
+        started.length === 0 ? undefined : { ...pattern, dispatcher: '', started },
+      );
+      isFound = true;
     }
+    return isFound;
   }
 
   async take(given: TakeRequest & OriginalCaller, caller: RequestCaller): Promise<TakeResponse> {
@@ -78,7 +88,8 @@ export class PatternConsumers {
       ...commit,
       partition: callerPrefix + commit.partition,
     }));
-    const outcomes = await commitTurns(this.#parts, dispatcher?.partitions, {
+    const partitions = dispatcher?.knows(given.owner) ? dispatcher.partitions : undefined;
+    const outcomes = await commitTurns(this.#parts, partitions, {
       ...given,
       ...original,
       commits,

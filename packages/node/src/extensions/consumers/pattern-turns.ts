@@ -5,16 +5,19 @@ import { type Cursor, passedTo } from '@mendlog/transport/tail';
 import type { OriginalCaller } from '../../protocol/identity.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import { type ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.ts';
-import type { DuePartitions } from './due-partitions.ts';
+import type { DuePartitions, Hold } from './due-partitions.ts';
 import { withFirstPages } from './first-pages.ts';
 import { newPosition } from './first-run.ts';
-import type { CommitRequest, TakeRequest, Turn } from './messages.ts';
+import type { CommitRequest, TakeResponse, Turn } from './messages.ts';
+import type { PatternWorker } from './pattern-worker.ts';
 import { committed, isAhead, leaseOf, refusalOf } from './positions.ts';
 
-export interface TurnParts extends Uses<'runtime' | 'records'> {
+export interface TurnParts extends Uses<'runtime' | 'store' | 'records'> {
   readonly stored: ConsumerStore;
   /** Whether a process that consumes only this partition holds the position. */
   readonly isLeased: (id: string, found: StoredConsumer) => boolean;
+  /** Whether a call of such a process, or of an administrator, is changing the position. */
+  readonly isChanging: (id: string) => boolean;
   readonly ignoresTime: (
     positions: readonly (readonly [id: string, cursor: Cursor | undefined])[],
   ) => Promise<boolean[]>;
@@ -24,71 +27,91 @@ export interface TurnParts extends Uses<'runtime' | 'records'> {
 }
 
 interface Grant {
-  readonly worker: { readonly owner: string; readonly caller: OriginalCaller; readonly request: TakeRequest };
-  /** The partitions, which the worker holds already. */
-  readonly picked: readonly string[];
+  readonly worker: PatternWorker;
+  readonly holds: readonly Hold[];
   readonly expectCurrent: () => Promise<unknown>;
 }
 
-/** How long a partition rests after its worker was refused it, and while a process of its own consumes it. */
+/** How long a worker is not offered a partition that it was refused, and none while a process of its own consumes it. */
 const REST_MS = { refused: 60_000, leased: 500 };
 /** A backlog of up to this many counters is sent with its turn. */
 const SMALL_BACKLOG = 100;
 
 /** Resolves to the turns at those partitions that have something to handle, and releases the others. */
-export async function grantTurns(parts: TurnParts, partitions: DuePartitions, grant: Grant): Promise<Turn[]> {
-  const { runtime, stored, isLeased, ignoresTime, recentDrop, droppedTo } = parts;
-  const { owner, caller, request } = grant.worker;
+export async function grantTurns(
+  parts: TurnParts,
+  partitions: DuePartitions,
+  { worker, holds, expectCurrent }: Grant,
+): Promise<Pick<TakeResponse, 'turns' | 'refused'>> {
+  const { runtime, store, stored, isLeased, isChanging, ignoresTime, recentDrop, droppedTo } = parts;
+  const { caller, request } = worker;
+  const picked = holds.map(({ due }) => due.partition);
+  // A call that begins from now on sees the hold. An earlier one may grant a lease that the read below misses.
+  const wasChanging = picked.map((partition) => isChanging(consumerId(partition, request.name)));
   const [positions] = await Promise.all([
-    readPositions(stored, request.name, grant.picked, caller),
-    grant.expectCurrent(),
+    readPositions(stored, request.name, picked, caller),
+    expectCurrent(),
   ]);
-  const granted: { partition: string; id: string; progress: Progress; trimmedTo: number; isNew: boolean }[] =
-    [];
-  for (const { partition, id, found, refusal } of positions) {
-    const hold = partitions.holds.get(partition);
-    if (hold?.owner !== owner) continue;
-    const { head, state, trimmedTo } = hold.due;
-    if (found !== undefined && state !== '' && found.state === state) {
-      hold.isDone = true;
-      partitions.release(partition);
-    } else if (refusal !== undefined) partitions.refuse(partition, refusal, runtime.now() + REST_MS.refused);
-    else if (found !== undefined && isLeased(id, found)) {
-      partitions.progressed(partition, found.position, found.position >= head, undefined);
-      partitions.release(partition);
+  const granted: { hold: Hold; id: string; progress: Progress; isChanged: boolean }[] = [];
+  const refused = [];
+  for (const [i, { partition, id, found, refusal }] of positions.entries()) {
+    const hold = holds[i] as Hold;
+    const { head, state } = hold.due;
+    if (!partitions.has(hold)) continue;
+    if (found !== undefined && state !== '' && found.state === state) hold.isDone = true;
+    else if (refusal !== undefined) {
+      worker.refused.set(partition, runtime.now() + REST_MS.refused);
+      refused.push({ partition, error: refusal.toShape() });
+    } else if (wasChanging[i] || (found !== undefined && isLeased(id, found))) {
+      const { position = 0 } = found ?? {};
+      partitions.progressed(hold, position, !wasChanging[i] && position >= head, undefined);
       partitions.rests.set(partition, runtime.now() + REST_MS.leased);
     } else {
       const progress = found ?? newPosition(request.from, caller.callerPrincipal);
-      granted.push({ partition, id, progress, trimmedTo, isNew: found === undefined });
+      const isChanged = found === undefined || found.owner !== undefined;
+      granted.push({ hold, id, progress: { ...progress, owner: undefined }, isChanged });
+      continue;
     }
+    partitions.release(hold);
   }
   const ignoring = await ignoresTime(granted.map(({ id, progress }) => [id, progress.cursor]));
   const turns = await Promise.all(
-    granted.map(async ({ partition, progress, trimmedTo }, i) => {
+    granted.map(async ({ hold: { due, turn }, progress }, i) => {
+      const { partition } = due;
+      // A drop is not reported as a change, so it may be newer than the report.
+      const trimmedTo = Math.max(due.trimmedTo, store.trimmedTo(partition));
       const isOvertaken =
         trimmedTo > Math.max(progress.position, progress.startsAfter ?? 0, recentDrop(partition));
       const dropped = isOvertaken ? await droppedTo(partition) : recentDrop(partition);
-      return { partition, ...leaseOf(progress, ignoring[i] === true, dropped) };
+      return { partition, turn, ...leaseOf(progress, ignoring[i] === true, dropped) };
     }),
   );
-  const isSmall = ({ partition, cursor }: Turn): boolean =>
-    (partitions.holds.get(partition)?.due.head ?? 0) - passedTo(cursor) <= SMALL_BACKLOG;
+  const isSmall = ({ cursor }: Turn, i: number): boolean =>
+    (granted[i]?.hold.due.head ?? 0) - passedTo(cursor) <= SMALL_BACKLOG;
   // A position is stored before it is handled, so that its lag shows, and purges and imports take note of it.
+  // The former owner of an expired lease must find that it has lost it.
   const [withPages] = await Promise.all([
     withFirstPages(parts.records.tails, turns, isSmall),
     stored.writeProgress(
-      granted.flatMap(({ id, progress, isNew }) => (isNew ? [[id, progress] as const] : [])),
+      granted.flatMap(({ id, progress, isChanged }) => (isChanged ? [[id, progress] as const] : [])),
     ),
   ]);
-  return withPages;
+  return { turns: withPages, refused };
 }
 
-/** Stores a worker's commits. Resolves to whether it still holds each partition. */
+/**
+ * Stores a worker's commits. Resolves to whether it still holds each partition. `partitions` is undefined if the worker
+ * has not called this node's dispatcher yet, as after a change of coordinator. Its turns then go on.
+ */
 export async function commitTurns(
   { runtime, stored, ignoresTime }: TurnParts,
   partitions: DuePartitions | undefined,
   { name, owner, commits, ...caller }: CommitRequest & OriginalCaller,
 ): Promise<boolean[]> {
+  const holds = commits.map(({ partition, turn }) => {
+    const hold = partitions?.holds.get(partition);
+    return hold?.owner === owner && (hold.turn ?? turn) === turn ? hold : undefined;
+  });
   const positions = await readPositions(
     stored,
     name,
@@ -99,26 +122,26 @@ export async function commitTurns(
   const suspects = positions.filter((_, i) => commits[i]?.hasUsedTime);
   const ignoring = await ignoresTime(suspects.map(({ id, found }) => [id, found?.cursor]));
   const writes: [string, Progress][] = [];
-  const outcomes = commits.map(({ partition, generation, cursor, state }, i) => {
-    const position = positions[i] as Position;
+  const outcomes = commits.map(({ generation, cursor, state }, i) => {
+    const [position, hold] = [positions[i] as Position, holds[i]];
     const { id, found, refusal } = position;
-    const hold = partitions?.holds.get(partition);
     if (refusal !== undefined || found?.generation !== generation || ignoring[suspects.indexOf(position)])
       return false;
-    const isHeld = hold?.owner === owner && !hold.isRevoked;
+    const isHeld = hold !== undefined && partitions?.has(hold) === true && !hold.isRevoked;
     const principal = found.principal ?? caller.callerPrincipal;
     // Accept a former owner's commit too, or two processes with slow handlers would repeat one batch for ever.
     if (cursor !== undefined && (isHeld || isAhead(cursor, found)))
-      writes.push([id, { ...found, ...committed(cursor), state, principal, owner: undefined }]);
-    return isHeld;
+      writes.push([id, { ...found, ...committed(cursor), state, principal }]);
+    return isHeld || partitions === undefined;
   });
   await stored.writeProgress(writes);
   for (const [i, { partition, cursor, isCaughtUp = false, state, restMs }] of commits.entries()) {
-    if (partitions?.holds.get(partition)?.owner !== owner) continue;
+    const hold = holds[i];
+    if (hold === undefined || partitions?.has(hold) !== true) continue;
     if (outcomes[i] && cursor !== undefined)
-      partitions.progressed(partition, committed(cursor).position, isCaughtUp, state);
+      partitions.progressed(hold, committed(cursor).position, isCaughtUp, state);
     if (restMs === undefined) continue;
-    partitions.release(partition);
+    partitions.release(hold);
     if (restMs > 0) partitions.rests.set(partition, runtime.now() + restMs);
   }
   return outcomes;
@@ -131,7 +154,7 @@ interface Position {
   readonly refusal: MendlogError | undefined;
 }
 
-async function readPositions(
+export async function readPositions(
   stored: ConsumerStore,
   name: string,
   partitions: readonly string[],

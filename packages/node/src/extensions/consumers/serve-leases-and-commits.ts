@@ -84,6 +84,7 @@ export class ConsumerRegistry {
       ...options,
       stored: this.stored,
       isLeased: (id, found) => this.polls.isLeased(id, found),
+      isChanging: (id) => this.#mutex.count(id) > 0,
       ignoresTime: (positions) => this.#ignoresTime(positions),
       recentDrop: (partition) => this.polls.droppedTo(partition),
       droppedTo: (partition) => options.drops.droppedTo(partition),
@@ -117,8 +118,8 @@ export class ConsumerRegistry {
           await this.stored.write('progress', id, { ...found, ...commit }, caller);
         if (!isOwner) return undefined;
       }
-      if (!isOwner && (!(await this.#mayGrant(id, found)) || this.patterns.isHeld(partition, name)))
-        return undefined;
+      if (generation === undefined && this.patterns.isHeld(partition, name)) return undefined;
+      if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
       const principal = found?.principal ?? original.callerPrincipal;
       const lease = { leaseMs, principal, owner: release === true ? undefined : owner };
       // A new consumer is stored with its owner, or another coordinator could find its lease free.
@@ -193,25 +194,25 @@ export class ConsumerRegistry {
       if (restricted.length >= most && !restricted.includes(id))
         throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
       await this.stored.restrict(id, tokens, caller);
-      this.patterns.revoke(named.partitionId, named.name);
       if (found === undefined) return;
       // Revoke the lease: the owner's token may be excluded now, and its lease can last for an hour.
       const owner = tokens === null ? found.owner : undefined;
       await this.stored.write('progress', id, { ...found, principal: undefined, owner }, caller);
-    });
+    }).finally(() => this.patterns.revoke(named.partitionId, named.name));
   }
 
   /** Deletes a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
   remove(named: Named, caller: RequestCaller): Promise<void> {
     const { name } = named;
     return this.#with(named, caller, async (id, found) => {
-      if (found === undefined) throw new MendlogError('NOT_FOUND', `the partition has no consumer ${name}`);
-      if (this.#isActive(id, found))
+      if (this.#isActive(id, found ?? {}))
         throw new MendlogError('BAD_REQUEST', `the consumer ${name} is active: stop its processes first`, {
           details: { isActive: true },
         });
-      await this.patterns.forget(named.partitionId, name);
-      await this.stored.delete(id, caller);
+      // A pattern that has no position counts as a consumer too, so any name that it covers removes it.
+      const hasPattern = await this.patterns.forget(named.partitionId, name);
+      if (found !== undefined) await this.stored.delete(id, caller);
+      else if (!hasPattern) throw new MendlogError('NOT_FOUND', `the partition has no consumer ${name}`);
     });
   }
 
@@ -254,7 +255,7 @@ export class ConsumerRegistry {
     });
   }
 
-  #isActive(id: string, { owner, leaseMs }: Progress): boolean {
+  #isActive(id: string, { owner, leaseMs }: Holder): boolean {
     if (this.patterns.isRunning(partitionOf(id), id.slice(id.indexOf('/') + 1))) return true;
     return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now(), leaseMs);
   }

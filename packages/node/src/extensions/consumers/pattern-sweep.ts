@@ -1,0 +1,58 @@
+/** Finds the partitions that a pattern's consumer has to look at: among all that exist, and then among those that change. */
+import { chunksOf, LIMITS, toMendlogError } from '@mendlog/core';
+import { tasksOf } from '@mendlog/transport/tasks';
+import type { Uses } from '../../replica/extension-host.ts';
+import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX } from './consumer-store.ts';
+import type { DuePartitions } from './due-partitions.ts';
+import type { PatternWorker } from './pattern-worker.ts';
+
+export interface SweepParts extends Uses<'runtime' | 'records'> {
+  readonly stored: ConsumerStore;
+}
+
+interface Sweep {
+  readonly name: string;
+  readonly workers: readonly PatternWorker[];
+  /** Called after each page, with whether all partitions are listed, and whether one of them had a position. */
+  readonly onPage: (isComplete: boolean, hasPositions: boolean) => Promise<void>;
+  readonly signal: AbortSignal;
+}
+
+const RETRY_MS = 250;
+
+/** Adds to the due partitions until the signal aborts. */
+export async function sweepAndFollow(
+  parts: SweepParts,
+  partitions: DuePartitions,
+  sweep: Sweep,
+): Promise<void> {
+  const { runtime, records, stored } = parts;
+  const { name, workers, onPage, signal } = sweep;
+  const patterns = [...new Set(workers.flatMap(({ selection }) => selection.patterns))];
+  const request = { patterns: patterns.length > LIMITS.rangesMax ? ['*'] : patterns, sinceMs: 0 };
+  let hasPositions = false;
+  while (!signal.aborted) {
+    try {
+      for await (const { changes, completeMs } of records.tails.changes(request, signal)) {
+        const wanted = changes.filter(({ partition }) => workers.some((worker) => worker.sees(partition)));
+        // Most of the listed partitions are handled, and few of those that have just changed.
+        const isListing = completeMs === undefined;
+        for (const chunk of chunksOf(wanted, READ_CONSUMERS_MAX)) {
+          const found = isListing
+            ? await stored.read(chunk.map(({ partition }) => consumerId(partition, name)))
+            : [];
+          hasPositions ||= found.some((one) => one !== undefined);
+          // @mutation sweep-by-head
+          for (const [i, change] of chunk.entries())
+            if (found[i]?.state !== change.state) partitions.add(change);
+        }
+        await onPage(!isListing, hasPositions);
+      }
+    } catch (thrown) {
+      // The workers' own calls fail in an outage, and report it.
+      if (!signal.aborted && toMendlogError(thrown).code === 'INTERNAL')
+        tasksOf(runtime).report('pattern-dispatcher', thrown);
+      await runtime.pause(RETRY_MS, signal);
+    }
+  }
+}

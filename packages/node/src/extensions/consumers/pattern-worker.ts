@@ -1,0 +1,48 @@
+/** A process that runs a consumer over patterns, as its dispatcher sees it. */
+import { covers, seesPartition } from '@mendlog/core/cluster';
+import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
+import type { OriginalCaller } from '../../protocol/identity.ts';
+import type { Selection } from './consumer-store.ts';
+import type { TakeRequest } from './messages.ts';
+
+export function selects({ patterns, except }: Selection, partition: string): boolean {
+  return patterns.some((one) => covers(one, partition)) && !except.some((one) => covers(one, partition));
+}
+
+export class PatternWorker {
+  readonly owner: string;
+  readonly selection: Selection;
+  readonly caller: OriginalCaller;
+  /** The partitions that its token was refused, with the time of the next attempt. Other workers may get those. */
+  readonly refused = new Map<string, number>();
+  /** Its latest call, and when that began. */
+  request: TakeRequest;
+  seenMs = 0;
+  /** The sweep that the worker began with. Undefined until that is complete. */
+  sweep: number | undefined;
+  /** Ends the wait of its call in progress. */
+  wake = (): void => {};
+
+  constructor(request: TakeRequest, caller: OriginalCaller) {
+    this.owner = request.owner;
+    this.selection = { patterns: request.patterns, except: request.except };
+    this.caller = caller;
+    this.request = request;
+  }
+
+  get leaseMs(): number {
+    return this.request.leaseMs ?? CONSUMER_LEASE_MS;
+  }
+
+  /** A worker learns only of the partitions that its token may know of. */
+  sees(partition: string): boolean {
+    const { callerGrants = {}, callerPrefix = '' } = this.caller;
+    return (
+      selects(this.selection, partition) && seesPartition(callerGrants, partition.slice(callerPrefix.length))
+    );
+  }
+
+  wants(partition: string): boolean {
+    return !this.refused.has(partition) && this.sees(partition);
+  }
+}

@@ -361,10 +361,10 @@ tests:
         values: 7999x9 8000x9 10000x9 5000x9
       - series: mendlog_limit_max{node="node2", limit="consumers"}
         values: 10000x39
-      - series: mendlog_limit_used{limit="relayedTails"}
-        values: 0x34 512x4
-      - series: mendlog_limit_max{limit="relayedTails"}
-        values: 512x39
+      - series: mendlog_limit_used{limit="tails"}
+        values: 0x34 20000x4
+      - series: mendlog_limit_max{limit="tails"}
+        values: 20000x39
     alert_rule_test:
       - eval_time: 9m
         alertname: MendlogLimitNear
@@ -374,7 +374,7 @@ tests:
           - exp_labels: { limit: consumers, severity: warning }
             exp_annotations:
               summary: The limit consumers is 80% used
-              description: Further consumers will be refused or will wait at the limit. mendlog status names the remedy.
+              description: Further tails or consumers will be refused or will wait at the limit. mendlog status names the remedy.
       - eval_time: 19m
         alertname: MendlogLimitReached
       - eval_time: 22m
@@ -383,7 +383,7 @@ tests:
           - exp_labels: { limit: consumers, severity: critical }
             exp_annotations:
               summary: The limit consumers is reached
-              description: Further consumers are refused or wait, so partitions may have none. mendlog status names the remedy.
+              description: Further tails or consumers are refused or wait. mendlog status names the remedy.
       - eval_time: 31m
         alertname: MendlogLimitNear
       - eval_time: 31m
@@ -391,10 +391,10 @@ tests:
       - eval_time: 37m
         alertname: MendlogLimitReached
         exp_alerts:
-          - exp_labels: { limit: relayedTails, severity: critical }
+          - exp_labels: { limit: tails, severity: critical }
             exp_annotations:
-              summary: The limit relayedTails is reached
-              description: Further consumers are refused or wait, so partitions may have none. mendlog status names the remedy.
+              summary: The limit tails is reached
+              description: Further tails or consumers are refused or wait. mendlog status names the remedy.
   - name: one node stays unverified, and one is verified soon after a long stop
     interval: 1m
     input_series:

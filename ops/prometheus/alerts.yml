@@ -238,14 +238,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} used
-          description: Further consumers will be refused or will wait at the limit. mendlog status names the remedy.
+          description: Further tails or consumers will be refused or will wait at the limit. mendlog status names the remedy.
       - alert: MendlogLimitReached
         expr: max by (limit) (mendlog_limit_used / mendlog_limit_max) >= 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: The limit {{ $labels.limit }} is reached
-          description: Further consumers are refused or wait, so partitions may have none. mendlog status names the remedy.
+          description: Further tails or consumers are refused or wait. mendlog status names the remedy.
       - alert: MendlogRetentionHeldBack
         expr: mendlog_retention_held_partitions > 0
         for: 30m

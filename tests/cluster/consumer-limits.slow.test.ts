@@ -6,6 +6,7 @@ import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { connectTo, usedAt, warningsAt } from '@mendlog/test-support/limit-warnings';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
+import { AT_START } from '@mendlog/transport/tail';
 import { afterEach, expect, test } from 'vitest';
 
 const previous = await loadRelease(PREVIOUS_RELEASE);
@@ -58,8 +59,7 @@ test('consumer limits: a token without the permission observe does not learn the
 });
 
 test('consumer limits: a consumer that waits for a tail is reported, and runs once there is room', async () => {
-  Object.assign(LIMITS, { arrivalListenersMax: 2 });
-  await using cluster = await BareCluster.start(1);
+  await using cluster = await BareCluster.start(1, { tailsMax: 2 });
   const [url, client] = [cluster.urlOf('n1'), cluster.client('n1')];
   const log = client.partition('log');
   await log.append('first');
@@ -74,30 +74,29 @@ test('consumer limits: a consumer that waits for a tail is reported, and runs on
     signal: stop.signal,
     onError: (error) => errors.push(error),
   });
-  await expect.poll(() => errors.join(), PATIENT).toContain(`${summary}; run fewer`);
+  await expect.poll(() => errors.join(), PATIENT).toContain(`${summary}; raise the setting tailsMax`);
   for (const tail of tails) await tail.return();
   await running;
   await expect.poll(() => warningsAt(url), PATIENT).toEqual(['UP']);
 });
 
 test('consumer limits: a gateway reports the tails that it relays', async () => {
-  Object.assign(LIMITS, { relayedTailsMax: 1 });
   await using cluster = await BareCluster.start(1);
-  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, tailsMax: 1 });
   const [url = ''] = gateway.urls;
   await cluster.client('n1').partition('log').append('first');
   // A client would connect to the node itself.
   using connection = await connectTo(url);
-  const { tail } = connection.call.relay;
+  const { follow } = connection.call.batches;
   const outcomes: unknown[] = [];
-  const query = { partition: 'log', node: 'n1', withProgress: true };
-  const open = () => tail.subscribe(query, { onData() {}, onError: (error) => void outcomes.push(error) });
+  const query = { partition: 'log', cursor: AT_START };
+  const open = () => follow.subscribe(query, { onData() {}, onError: (error) => void outcomes.push(error) });
   const first = open();
-  const summary = 'the gateway has reached its limit of 1 relayed tails and consumers';
+  const summary = 'the gateway has reached its limit of 1 tails and running consumers';
   await expect.poll(() => warningsAt(url), PATIENT).toEqual(['DEGRADED', summary]);
-  expect(await usedAt(url, 'relayedTails')).toBe(1);
+  expect(await usedAt(url, 'tails')).toBe(1);
   open();
-  await expect.poll(() => outcomes.join(), PATIENT).toContain(`${summary}; run fewer`);
+  await expect.poll(() => outcomes.join(), PATIENT).toContain(`${summary}; raise the setting tailsMax`);
   first.unsubscribe();
   await expect.poll(() => warningsAt(url), PATIENT).toEqual(['UP']);
 });

@@ -13,45 +13,50 @@ const START = { to: 'start' } as const;
 
 afterEach(() => void Object.assign(LIMITS, DEFAULT_LIMITS));
 
-/** Runs a consumer over `p*` until it is disposed of. */
-function consumeAll(client: Client) {
-  const stop = new AbortController();
-  const [handled, errors] = [new Set<string>(), [] as string[]];
-  const running = client.consume('p*', 'c', (_, { partition }) => void handled.add(partition), {
+/** Runs a consumer over patterns until it has caught up, and resolves to the partitions that it has handled. */
+async function caughtUp(client: Client, pattern: string, name: string): Promise<string[]> {
+  const [stop, handled] = [new AbortController(), [] as string[]];
+  await client.consume(pattern, name, (_, { partition }) => void handled.push(partition), {
     signal: stop.signal,
-    onError: (error) => void errors.push(String(error)),
+    onCaughtUp: () => stop.abort(),
   });
-  return {
-    handled,
-    errors,
-    async [Symbol.asyncDispose]() {
-      stop.abort();
-      await running;
-    },
-  };
+  return handled;
 }
 
-test('consumer limits: a pattern nears the limit of the cluster and reaches it, and dropped partitions clear it', async () => {
+test('consumer limits: a pattern counts once, however many partitions it has, until it is removed', async () => {
+  Object.assign(LIMITS, { consumersMax: 2 });
+  await using cluster = await BareCluster.start(1);
+  const [url, client] = [cluster.urlOf('n1'), cluster.client('n1')];
+  for (let i = 0; i < 10; i++) await client.partition(`p${i}`).append(i);
+  expect(await caughtUp(client, 'p*', 'a')).toHaveLength(10);
+  expect(await client.consumers.list()).toHaveLength(10);
+  await expect.poll(() => usedAt(url, 'consumers'), PATIENT).toBe(1);
+  expect(await caughtUp(client, 'none*', 'b')).toEqual([]);
+  await expect(caughtUp(client, 'p*', 'c')).rejects.toMatchObject({ details: { limit: 'consumers' } });
+  expect(await caughtUp(client, 'p*', 'a')).toEqual([]);
+  await client.consumers.remove('none', 'b');
+  expect(await caughtUp(client, 'p*', 'c')).toHaveLength(10);
+});
+
+test('consumer limits: the cluster nears its limit and reaches it, and dropped partitions clear it', async () => {
   Object.assign(LIMITS, { consumersMax: 5 });
   await using cluster = await BareCluster.start(3);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   const [url] = gateway.urls;
   const client = cluster.client('n1');
-  for (const name of ['p1', 'p2', 'p3', 'p4']) await client.partition(name).append(name);
-  {
-    await using consumer = consumeAll(client);
-    await expect
-      .poll(() => warningsAt(url), PATIENT)
-      .toEqual(['UP', 'the cluster has 4 consumers, near its limit of 5']);
-    await client.partition('p5').append(5);
-    await expect.poll(() => consumer.handled.size, PATIENT).toBe(5);
-    await client.partition('p6').append(6);
-    await expect
-      .poll(() => consumer.errors.join(), PATIENT)
-      .toMatch(
-        /p6 is left out: the cluster has reached its limit of 5 consumers; .*mendlog consumers remove/,
-      );
-  }
+  const consumeOne = async (name: string) => {
+    const [partition, stop] = [client.partition(name), new AbortController()];
+    await partition.append(name);
+    await partition.consume('c', () => {}, { signal: stop.signal, onCaughtUp: () => stop.abort() });
+  };
+  for (const name of ['p1', 'p2', 'p3', 'p4']) await consumeOne(name);
+  await expect
+    .poll(() => warningsAt(url), PATIENT)
+    .toEqual(['UP', 'the cluster has 4 consumers, near its limit of 5']);
+  await consumeOne('p5');
+  await expect(consumeOne('p6')).rejects.toThrow(
+    /the cluster has reached its limit of 5 consumers; .*mendlog consumers remove/,
+  );
   await expect
     .poll(() => warningsAt(url), PATIENT)
     .toEqual(['DEGRADED', 'the cluster has reached its limit of 5 consumers']);

@@ -189,16 +189,21 @@ test('reset: uses the end of the partition, not the end of a lagging replica', a
   const { client } = cluster;
   const orders = client.partition('orders');
   await orders.append('first', { consistency: 'ALL' });
-  // At least one of the two does not serve the reset.
-  for (const { id, url } of cluster.nodes.slice(1)) {
-    const post = async (path: string, body = {}) =>
-      await (await fetch(`${url}/api/${path}`, { method: 'POST', body: JSON.stringify(body) })).json();
+  // One of them would serve the reset.
+  for (const { id } of cluster.nodes) {
+    const others = cluster.nodes.filter((node) => node.id !== id);
+    const post = (path: string, body = {}, nodes = others) =>
+      Promise.all(
+        nodes.map(async ({ url }) =>
+          (await fetch(`${url}/api/${path}`, { method: 'POST', body: JSON.stringify(body) })).json(),
+        ),
+      );
     await post('coordinator/pause');
     await cluster.isolate(id);
-    await post('write', { partitionId: 'orders', message: '"skipped"', consistency: 'ONE' });
-    expect(await post('hints/drop', { fraction: 1 })).toHaveProperty('dropped');
+    await post('write', { partitionId: 'orders', message: '"skipped"' }, others.slice(0, 1));
+    expect(await post('hints/drop', { fraction: 1 })).toHaveProperty('0.dropped');
     await cluster.rejoin(id);
-    await client.consumers.reset('orders', 'billing', { to: 'end' });
+    expect(await client.consumers.reset('orders', 'billing', { to: 'end' })).toMatchObject({ lag: 0 });
     await post('coordinator/resume');
     await cluster.untilHealed();
     await orders.append('next');
@@ -449,8 +454,8 @@ test('leases: a long lease outlasts the default duration, and a commit by a repl
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   const renew = async (name: string, owner: string, more = {}) => {
-    const input = { partitionId: 'jobs', name, owner, ...more };
-    return (await poolOf(client).read('jobs', ({ call }) => call.leases.renew.mutate(input))).lease;
+    const input = { partitionId: 'jobs', name, owner, from: 'start' as const, ...more };
+    return (await poolOf(client).read('jobs', ({ call }) => call.consuming.renew.mutate(input))).lease;
   };
   await renew('patient', 'blocked', { leaseMs: 600_000 });
   const generation = (await renew('hasty', 'blocked'))?.generation;
@@ -460,10 +465,9 @@ test('leases: a long lease outlasts the default duration, and a commit by a repl
   });
   expect(await renew('patient', 'standby')).toBeUndefined();
 
-  const commit = async (position: number) => {
-    const cursor = { node: 'node1', storeId: 's', arrival: position, ordinal: 0, lowWater: 0, others: [] };
-    expect(await renew('hasty', 'blocked', { generation, commit: { cursor, position } })).toBeUndefined();
-    return (await renew('hasty', 'standby'))?.position;
+  const commit = async (counter: number) => {
+    expect(await renew('hasty', 'blocked', { generation, cursor: { counter, places: [] } })).toBeUndefined();
+    return (await renew('hasty', 'standby'))?.cursor.counter;
   };
   expect([await commit(7), await commit(5), await commit(9)]).toEqual([7, 7, 9]);
   await client.consumers.reset('jobs', 'hasty', { to: 'start' });

@@ -56,7 +56,7 @@ test('tail: a saved cursor resumes in the middle of a backlog on another replica
     from = JSON.parse(JSON.stringify(cursor));
     if (value === 1999) break;
   }
-  await cluster.kill(from?.node ?? '');
+  await cluster.kill((await log.details())?.primaries[0] ?? '');
   await using resumed = log.tail({ from });
   expect((await resumed.next()).value?.value).toBe(2000);
 });

@@ -84,10 +84,11 @@ test('consumer principal: holds through every node and gateway, and after a rest
     name: 'billing',
     owner: 'me',
     callerToken: null,
-    callerAdministers: true,
+    callerGrants: { administer: ['*'], read: ['*'] },
+    from: 'start' as const,
   };
   for (const connection of [pool.relays[0]?.connection, ...pool.nodesFor('').map((node) => node.connection)])
-    await expect(connection?.call.leases.renew.mutate(claim)).rejects.toMatchObject({ code: 'FORBIDDEN' });
+    await expect(connection?.call.consuming.renew.mutate(claim)).rejects.toMatchObject({ code: 'FORBIDDEN' });
 
   const from = cluster.dataDirOf('backups');
   await backupCluster(owner, { to: from });

@@ -8,7 +8,7 @@ import { backupCluster, restoreCluster } from '../src/index.ts';
 
 const secret = 'the secret of these clusters';
 const CLOSED = { secret, access: 'tokens' } as const;
-const RENEWAL = { partitionId: 'api', name: 'archive', owner: 'me', release: true };
+const RENEWAL = { partitionId: 'api', name: 'archive', owner: 'me', from: 'start', release: true } as const;
 
 function outcomeOf(call: Promise<unknown>) {
   return call.then(
@@ -48,7 +48,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
       pool.relays[0]?.connection,
       ...pool.nodesFor('').map((node) => node.connection),
     ]) {
-      const renewal = connection?.call.leases.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
+      const renewal = connection?.call.consuming.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
       expect(await outcomeOf(Promise.resolve(renewal))).toBe(expected);
     }
     await expect(client.consumers.restrict('api', 'archive', { tokens: null })).rejects.toMatchObject({
@@ -83,5 +83,5 @@ test('consumer restriction: limited in number, and rejects a gateway that sends 
   await expect(consumers.restrict('api', 'more', { tokens: [] })).rejects.toMatchObject({
     code: 'TOO_LARGE',
   });
-  await expect(cluster.ask('n1', (call) => call.leases.renew.mutate(RENEWAL))).rejects.toThrow('restricted');
+  await expect(cluster.ask('n1', (call) => call.consuming.renew.mutate({ ...RENEWAL, callerGrants: { read: ['*'] } }))).rejects.toThrow('restricted');
 });

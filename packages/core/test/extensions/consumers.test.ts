@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { keyedFrame, version } from '../../../engine/src/conformance/test-records.ts';
 import { CONSUMER_LEASE_MS, ConsumerLeases } from '../../src/extensions/consumers/consumer-leases.ts';
 import { deadLetterKey } from '../../src/extensions/consumers/consumer-names.ts';
-import { handledRecords } from '../../src/extensions/consumers/handled-records.ts';
+import { handledTo } from '../../src/extensions/consumers/handled-records.ts';
 import { LeaseVotes } from '../../src/extensions/consumers/lease-votes.ts';
 import { packItems, putKey } from '../../src/index.ts';
 import { oracleKernel } from '../support/oracle-kernel.ts';
@@ -49,14 +49,12 @@ test('handled records: the handled range ends just before a record that arrived 
     );
   await arrive(1, 2, 4, 5);
   const place = store.arrivalEnd();
-  const handled = (from: number, storeId = 's') =>
-    handledRecords(completeStore(store), { partition: 'p', place: { ...place, storeId }, from, to: 6 }).next()
-      .value;
-  expect(handled(1)).toEqual({ to: 6, mayContinue: true });
-  await arrive(6, 3);
-  expect(handled(1)).toEqual({ to: 2, mayContinue: false });
-  expect(handled(4)).toEqual({ to: 5, mayContinue: false });
-  expect(handled(1, 'another store')).toEqual({ to: 0, mayContinue: false });
+  const handled = (to: number) => handledTo(completeStore(store), { partition: 'p', place, to }).next().value;
+  expect(handled(5)).toBe(5);
+  await arrive(6);
+  expect([handled(5), handled(6)]).toEqual([5, 5]);
+  await arrive(3);
+  expect([handled(1), handled(5)]).toEqual([1, 2]);
 });
 
 test('lease votes: one coordinator gets the vote for a state, until a later state is stored or the vote expires', () => {

@@ -11,5 +11,5 @@ test('consumer store: an import is noted although the first page of keys has onl
   await Promise.all(Array.from({ length: 1100 }, (_, i) => consumers.delete(`orders/a${i}`)));
   await consumers.write('consumer', 'orders/b', { generation: 'first', position: 0 });
   await consumers.noteImport('orders', 5000);
-  expect(await consumers.importedUntilMs('orders')).toBe(5000);
+  expect(await consumers.importedUntilMs(['orders'])).toEqual([5000]);
 });

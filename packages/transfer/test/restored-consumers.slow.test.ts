@@ -237,3 +237,33 @@ test('restore: a consumer of a serial partition continues with whole writes (I38
     [7, 8, 9],
   ]);
 });
+
+test('restore: a consumer over patterns keeps its positions and its first run, but not its workers', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  const run = async (client: Client, atEnd: () => Promise<unknown>) => {
+    const [stop, values] = [new AbortController(), [] as unknown[]];
+    let ending: Promise<unknown> | undefined;
+    await client.consumeEach('e.*', 'c', ({ value }) => values.push(value), {
+      from: 'end',
+      // The restored cluster would wait this long for a worker that the backup names.
+      leaseMs: 600_000,
+      signal: stop.signal,
+      onCaughtUp() {
+        ending = atEnd().finally(() => stop.abort());
+      },
+    });
+    await ending;
+    return values.sort();
+  };
+  const { client } = cluster;
+  await client.partition('e.old').append('skipped');
+  await run(client, async () => {});
+  await client.partition('e.a').append('handled');
+  expect(await run(client, () => backupCluster(client, { to: folder.path }))).toEqual(['handled']);
+
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from: folder.path });
+  for (const name of ['e.new', 'e.old']) await target.client.partition(name).append(name);
+  expect(await run(target.client, async () => {})).toEqual(['e.new', 'e.old']);
+});

@@ -1,4 +1,4 @@
-/** Mirrors partitions to Kafka or S3. Each partition has a consumer of the mirror's name, which writes to the sink. */
+/** Mirrors partitions to Kafka or S3. A consumer over the patterns, with the mirror's name, writes to the sink. */
 
 import { bytesCodec, type Client, type LostRecord, type TailGap } from '@mendlog/client';
 import { checkedPatterns, poolOf, putDeadLetter } from '@mendlog/client/internal';
@@ -13,7 +13,7 @@ import { isNeverAccepted, type Sink, type SinkRecord } from './sink.ts';
 export interface MirrorOptions {
   /** `kafka://host:port[,host:port...]/topic` or `s3://bucket/prefix`. */
   readonly to: string;
-  /** The name of the mirror's consumers. The default is derived from `to` and any S3 endpoint, so that each target gets all records. */
+  /** The name of the mirror's consumer. The default is derived from `to` and any S3 endpoint, so that each target gets all records. */
   readonly name?: string | undefined;
   /** How long a batch waits for more records. Defaults to 0 for Kafka, and to 30,000 for S3. */
   readonly batchWaitMs?: number | undefined;
@@ -34,7 +34,7 @@ export interface MirrorOptions {
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Like `onGap`, for each record of which no replica has an intact copy. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
-  /** Called once the options are checked, with the name of the consumers. */
+  /** Called once the options are checked, with the name of the consumer. */
   readonly onStart?: ((started: { readonly name: string }) => void) | undefined;
   /** Called when the target has acknowledged records. */
   readonly onWritten?:

@@ -1,0 +1,264 @@
+// A consumer over patterns: its dispatcher on a node, and its workers.
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Client, type ConsumePatternOptions, createClient, type TailGap } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
+import type { NodeCalls } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { eventually } from '@mendlog/test-support/eventually';
+import { expect, test } from 'vitest';
+
+const numbers = (count: number) => [...Array(count).keys()];
+
+/** Runs the consumer `c` over `e.*` until it is disposed of. */
+function startWorker(
+  client: Client,
+  options: ConsumePatternOptions = {},
+  handle = async (_value: unknown, _partition: string): Promise<unknown> => undefined,
+) {
+  const [stop, caughtUp] = [new AbortController(), Promise.withResolvers<void>()];
+  const [values, errors] = [[] as unknown[], [] as string[]];
+  const running = client.consumeEach(
+    'e.*',
+    'c',
+    async ({ value }, { partition }) => {
+      values.push(value);
+      await handle(value, partition);
+    },
+    {
+      signal: stop.signal,
+      onCaughtUp: caughtUp.resolve,
+      onError: (error) => errors.push(String(error)),
+      ...options,
+    },
+  );
+  running.catch(() => {});
+  return {
+    values,
+    errors,
+    caughtUp: () => Promise.race([caughtUp.promise, running]),
+    until: (count: number) => eventually(`${count} records`, () => values.length >= count),
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await running;
+    },
+  };
+}
+
+async function catchUp(client: Client, options?: ConsumePatternOptions): Promise<unknown[]> {
+  await using worker = startWorker(client, options);
+  await worker.caughtUp();
+  return worker.values.sort();
+}
+
+/** A worker that makes its calls by hand. */
+function callsOf(client: Client, owner: string) {
+  const send = <Result>(how: (calls: NodeCalls['consuming']) => Promise<Result>) =>
+    poolOf(client).read('', ({ call }) => how(call.consuming));
+  const worker = { name: 'c', owner, from: 'start', patterns: ['e.*'], except: [], concurrency: 1 } as const;
+  return {
+    take: (held: string[] = []) =>
+      send(({ take }) => take.mutate({ ...worker, held, isCaughtUp: true, isNeeded: false })),
+    commit: (commit: Parameters<NodeCalls['consuming']['commit']['mutate']>[0]['commits'][number]) =>
+      send((calls) => calls.commit.mutate({ name: 'c', owner, commits: [commit] })),
+  };
+}
+
+test('pattern: a new partition is found while the worker waits', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  let arrival = Promise.withResolvers<void>();
+  await using worker = startWorker(client, {}, async () => arrival.resolve());
+  await worker.caughtUp();
+  const waitsMs: number[] = [];
+  for (const i of numbers(15)) {
+    arrival = Promise.withResolvers();
+    await client.partition(`e.${i}`).append(i);
+    const writtenMs = performance.now();
+    await arrival.promise;
+    waitsMs.push(performance.now() - writtenMs);
+  }
+  // Each record is written just after a call has begun, which ends after a second if nothing wakes it.
+  expect(waitsMs.sort((a, b) => a - b)[7]).toBeLessThan(500);
+});
+
+test('pattern: what was removed unhandled is a gap, unless it was dropped or predates the first run', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const write = (name: string, ...values: string[]) => client.partition(name).appendAll(values);
+  await write('e.known', 'known');
+  await write('e.older', 'removed', 'older');
+  await write('e.empty', 'removed');
+  for (const name of ['e.older', 'e.empty']) await client.partition(name).trim(1);
+  expect(await catchUp(client)).toEqual(['known', 'older']);
+
+  for (const name of ['e.older', 'e.dropped']) {
+    await write(name, 'dropped');
+    await client.partition(name).drop();
+  }
+  expect(await catchUp(client)).toEqual([]);
+
+  for (const [partition, counter] of [
+    ['e.known', 2],
+    ['e.new', 1],
+  ] as const) {
+    await write(partition, 'missed');
+    await client.partition(partition).trim(counter);
+    const gap = { partition, cause: 'trim', from: counter, to: counter };
+    await expect(catchUp(client)).rejects.toMatchObject({ code: 'RECORDS_MISSED', details: gap });
+    const gaps: TailGap[] = [];
+    await catchUp(client, { onGap: (one) => gaps.push(one) });
+    expect(gaps).toEqual([gap]);
+  }
+  expect(await catchUp(client)).toEqual([]);
+});
+
+test('pattern: a rolling restart repeats nothing, and no partition runs in two workers', async () => {
+  await using cluster = await BareCluster.start(3);
+  const connect = () => createClient({ nodes: Object.values(cluster.urls), timeoutMs: 20_000 });
+  await using writer = connect();
+  await using first = connect();
+  await using second = connect();
+  const [busy, overlaps, handled] = [new Set<string>(), [] as string[], [] as number[]];
+  const handle = async (value: unknown, partition: string) => {
+    if (busy.has(partition)) overlaps.push(partition);
+    busy.add(partition);
+    // Some handlers outlast a change of coordinator.
+    await delay(Number(value) % 20 === 0 ? 400 : 5);
+    handled.push(Number(value));
+    busy.delete(partition);
+  };
+  let [written, isDone] = [0, false];
+  {
+    await using a = startWorker(first, { concurrency: 3 }, handle);
+    await using b = startWorker(second, { concurrency: 3 }, handle);
+    const writing = (async () => {
+      for (; !isDone; await delay(20))
+        await writer.partition(`e.${written % 7}`).append(written, { idempotencyKey: `${written++}` });
+    })();
+    const progress = async () => {
+      const target = written + 20;
+      await eventually('more records', () => handled.length >= target);
+    };
+    for (const id of cluster.ids) {
+      await progress();
+      await cluster.stop(id);
+      await progress();
+      await cluster.start(id);
+      await cluster.allSeen();
+    }
+    await progress();
+    isDone = true;
+    await writing;
+    await eventually('all records', () => new Set(handled).size === written);
+    expect(Math.min(a.values.length, b.values.length)).toBeGreaterThan(0);
+  }
+  expect(overlaps).toEqual([]);
+  const byPartition = (x: number, y: number) => (x % 7) - (y % 7);
+  expect(handled.toSorted(byPartition)).toEqual(numbers(written).sort(byPartition));
+}, 120_000);
+
+test('pattern: it takes turns with the consumer of one partition that has its name', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const [log, stop, gate] = [client.partition('e.a'), new AbortController(), Promise.withResolvers<void>()];
+  await log.append('first');
+  await using worker = startWorker(client, {}, () => gate.promise);
+  await worker.until(1);
+  const single: unknown[] = [];
+  const state = { isActive: false };
+  const running = log.consumeEach('c', ({ value }) => single.push(value), {
+    signal: stop.signal,
+    onActive: (isActive) => Object.assign(state, { isActive }),
+  });
+  const renewal = { partitionId: 'e.a', name: 'c', owner: 'other', from: 'start' } as const;
+  expect(await poolOf(client).read('', ({ call }) => call.consuming.renew.mutate(renewal))).toEqual({});
+  gate.resolve();
+  await eventually('the takeover', () => state.isActive);
+  await log.append('second');
+  await client.partition('e.b').append('elsewhere');
+  await worker.until(2);
+  await eventually('the commit', async () => (await client.consumers.list())[0]?.position === 2);
+  stop.abort();
+  await running;
+  await log.append('third');
+  await worker.until(3);
+  expect([worker.values, single]).toEqual([['first', 'elsewhere', 'third'], ['second']]);
+});
+
+test('pattern: a reset, a restriction and a removal apply while it runs', async () => {
+  await using cluster = await BareCluster.start(1);
+  const owner = cluster.client('n1');
+  const [old, replacement] = [
+    await owner.createToken('job', { read: ['e.*'] }),
+    await owner.createToken('job', { read: ['e.*'] }),
+  ];
+  const log = owner.partition('e.a');
+  await log.appendAll([1, 2]);
+  {
+    await using worker = startWorker(cluster.client('n1', { token: old.token }));
+    await worker.caughtUp();
+    await expect(owner.consumers.remove('e.a', 'c')).rejects.toThrow('is active');
+    await owner.consumers.reset('e.a', 'c', { to: 'start' });
+    await worker.until(4);
+    await eventually('the commit', async () => (await owner.consumers.list())[0]?.lag === 0);
+
+    await owner.consumers.restrict('e.a', 'c', { tokens: [replacement.id] });
+    await log.append(3);
+    await eventually('the refusal', () => worker.errors.join().includes('e.a is left out'));
+    // The two tokens share a dispatcher, but not the refusal.
+    expect(await catchUp(cluster.client('n1', { token: replacement.token }))).toEqual([3]);
+    await log.append(4);
+    await owner.consumers.restrict('e.a', 'c', { tokens: null });
+    await worker.until(5);
+    expect(worker.values).toEqual([1, 2, 1, 2, 4]);
+  }
+  await log.trim(2);
+  await owner.consumers.remove('e.a', 'c');
+  expect(await catchUp(cluster.client('n1', { token: old.token }))).toEqual([3, 4]);
+});
+
+test('pattern: a worker catches up while another collects records in an open turn', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  await client.partition('e.a').append(1);
+  await using first = startWorker(client, { batchWaitMs: 50 });
+  await first.caughtUp();
+  await client.partition('e.a').append(2);
+  await first.until(2);
+  await using second = startWorker(client, { batchWaitMs: 50 });
+  await second.caughtUp();
+  expect([...first.values, ...second.values]).toEqual([1, 2]);
+});
+
+test('dispatcher: a commit that is sent again does not end a later turn', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const { take, commit } = callsOf(client, 'me');
+  const nextTurn = async (value: number) => {
+    await client.partition('e.a').append(value);
+    const { turns } = await eventually('a turn', take, (response) => response.turns.length > 0);
+    return { partition: 'e.a', generation: turns[0]?.generation ?? '', turn: turns[0]?.turn };
+  };
+  const last = { ...(await nextTurn(1)), cursor: { counter: 1, places: [] }, state: 'done', restMs: 0 };
+  expect(await commit(last)).toEqual([true]);
+  const later = await nextTurn(2);
+  expect([await commit(last), await commit(later)]).toEqual([[false], [true]]);
+});
+
+test("dispatcher: a token can neither hold nor commit another's position", async () => {
+  await using cluster = await BareCluster.start(1);
+  const owner = cluster.client('n1');
+  const as = async (name: string, read: string[]) =>
+    cluster.client('n1', { token: (await owner.createToken(name, { read })).token });
+  const service = await as('service', ['e.*']);
+  await owner.partition('e.a').append(1);
+  await catchUp(service);
+  for (const other of [await as('reader', ['e.*']), await as('stranger', ['other'])]) {
+    const { take, commit } = callsOf(other, 'other');
+    expect(await take(['e.a'])).toMatchObject({ turns: [], droppedTo: [null] });
+    const cursor = { counter: 9, places: [] };
+    expect(await commit({ partition: 'e.a', generation: 'pattern', cursor })).toEqual([false]);
+  }
+  await owner.partition('e.a').append(2);
+  expect(await catchUp(service)).toEqual([2]);
+});

@@ -20,11 +20,11 @@ const CONSUMERS = [
 async function catchUpAll(client: Client): Promise<Record<string, string>> {
   const runs = CONSUMERS.map(async ([name, partitions, from]) => {
     const [stop, values] = [new AbortController(), [] as unknown[]];
-    const handle = ({ value }: { value?: unknown }) => values.push(value);
+    const handle = (records: { value?: unknown }[]) => values.push(...records.map(({ value }) => value));
     const options = { from, signal: stop.signal, onCaughtUp: () => stop.abort() };
     await (partitions.endsWith('*')
-      ? client.consumeEach(partitions, name, handle, options)
-      : client.partition(partitions).consumeEach(name, handle, options));
+      ? client.consume(partitions, name, handle, options)
+      : client.partition(partitions).consume(name, handle, options));
     return [name, values.sort().join(' ')];
   });
   return Object.fromEntries(await Promise.all(runs));
@@ -34,7 +34,8 @@ test('consumers: after an upgrade, each continues where it stopped', async () =>
   let create: Create = previous.createNode;
   await using cluster = await BareCluster.start(3, {}, (options) => create(options));
   const write = async (client: Client, ...values: string[]) => {
-    for (const value of values) await client.partition(value.slice(0, -1)).append(value, { consistency: 'ALL' });
+    for (const value of values)
+      await client.partition(value.slice(0, -1)).append(value, { consistency: 'ALL' });
   };
   {
     await using client = previous.createClient({ nodes: Object.values(cluster.urls) });

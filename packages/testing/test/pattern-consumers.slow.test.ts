@@ -45,8 +45,9 @@ function startWorker(
 }
 
 async function catchUp(client: Client, options?: ConsumePatternOptions): Promise<unknown[]> {
-  await using worker = startWorker(client, options);
+  const worker = startWorker(client, options);
   await worker.caughtUp();
+  await worker[Symbol.asyncDispose]();
   return worker.values.sort();
 }
 

@@ -2,6 +2,7 @@
 import type { Client, ConsumeOptions, Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { chunksOf, encodeFrame, encodeItems, ORIGIN_LOWEST, packItems } from '@mendlog/core';
+import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
@@ -62,6 +63,18 @@ test('whole writes: a batch exceeds its limits only to finish a write', async ()
   await cluster.client('n1').consumers.reset(NAME, 'totals', { to: 'start' });
   const small = await batchesOf(log, { batchRecordsMax: 1000, batchBytesMax: 1 });
   expect(small.map((batch) => batch[0])).toEqual([1, 4, 5, 6, 7, 2507]);
+});
+
+test('whole writes: the largest writes stay whole across pages, also as late records', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const log = client.partition(NAME);
+  await load(client, [5000]);
+  for (const count of [1, 4096]) await write(log, count);
+  await log.writeAll(range(1, 7).map(() => ({ append: 'x'.repeat(900_000) })));
+  expect((await batchesOf(log)).map(({ length }) => length)).toEqual([2, 4096, 7]);
+  await load(client, [1], range(2, 4097));
+  expect((await batchesOf(log, { batchRecordsMax: 1 })).map(({ length }) => length)).toEqual([1, 4096]);
 });
 
 test('whole writes: a clean stop repeats nothing, although overwritten keys left holes', async () => {
@@ -156,12 +169,13 @@ test('whole writes: a consumer from the end or from a time gets no older record'
   expect(await batchesOf(log)).toEqual([[4, 5, 6]]);
 });
 
-test('whole writes: a trim into a write that the tail has begun is a gap', async () => {
+test('whole writes: a trim into a write that is not handled yet is a gap', async () => {
   await using cluster = await BareCluster.start(1);
   const log = cluster.client('n1').partition(NAME);
   for (const count of [2, 6]) await write(log, count);
-  const consuming = log.consume('totals', () => log.trim(6), { batchRecordsMax: 2 });
-  await expect(consuming).rejects.toMatchObject({ code: 'RECORDS_MISSED', details: { from: 5, to: 6 } });
+  expect(await batchesOf(log, {}, 1)).toEqual([[1, 2]]);
+  await log.trim(6);
+  await expect(batchesOf(log)).rejects.toMatchObject({ code: 'RECORDS_MISSED', details: { from: 3, to: 6 } });
   expect((await batchesOf(log, { onGap() {} })).flat()).toEqual([7, 8]);
 });
 
@@ -197,16 +211,18 @@ test('whole writes: a lost record is reported, and the rest of its write is deli
   expect(batches).toEqual([range(1, 10).filter((id) => !lost.includes(id)), [11]]);
 });
 
-test('whole writes: a consumer moves between releases, on nodes of the previous one', async () => {
+test('whole writes: a consumer of the previous release continues with the next write', async () => {
   const previous = await loadRelease(PREVIOUS_RELEASE);
-  await using cluster = await BareCluster.start(3, {}, previous.createNode);
-  await using oldClient = previous.createClient({ nodes: [cluster.urlOf('n1')] });
-  const [old, log] = [oldClient.partition(NAME), cluster.client('n1').partition(NAME)];
-  for (const count of [5, 5, 2]) await write(log, count);
-  expect(await batchesOf(old, {}, 1)).toEqual([range(1, 5)]);
-  expect(await batchesOf(log, {}, 1)).toEqual([range(6, 10)]);
-  expect(await batchesOf(old)).toEqual([[11, 12]]);
-  await using tail = log.tail();
-  await old.append('the reply');
-  expect((await tail.next()).value?.value).toBe('the reply');
+  let create = previous.createNode;
+  await using cluster = await BareCluster.start(3, {}, (options) => create(options));
+  {
+    await using oldClient = previous.createClient({ nodes: [cluster.urlOf('n1')] });
+    const old = oldClient.partition(NAME);
+    for (const count of [5, 5, 2]) await write(old, count);
+    expect(await batchesOf(old, {}, 1)).toEqual([range(1, 5)]);
+  }
+  create = createNode;
+  await cluster.stopAll();
+  await cluster.startAll();
+  expect(await batchesOf(cluster.client('n1').partition(NAME))).toEqual([range(6, 10), [11, 12]]);
 });

@@ -35,7 +35,11 @@ test('order: consumers and mirrors get what a restarted node has missed first, a
     };
     const sink: Sink = {
       batch: BATCH,
-      write: (_, records) => handle('mirror', records.map(({ value }) => Number(Buffer.from(value ?? [])))),
+      write: (_, records) =>
+        handle(
+          'mirror',
+          records.map(({ value }) => Number(Buffer.from(value ?? []))),
+        ),
       async [Symbol.asyncDispose]() {},
     };
     using _open = vi.spyOn(KafkaSink, 'open').mockResolvedValue(sink as KafkaSink);

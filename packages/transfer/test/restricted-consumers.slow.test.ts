@@ -83,5 +83,7 @@ test('consumer restriction: limited in number, and rejects a gateway that sends 
   await expect(consumers.restrict('api', 'more', { tokens: [] })).rejects.toMatchObject({
     code: 'TOO_LARGE',
   });
-  await expect(cluster.ask('n1', (call) => call.consuming.renew.mutate({ ...RENEWAL, callerGrants: { read: ['*'] } }))).rejects.toThrow('restricted');
+  await expect(
+    cluster.ask('n1', (call) => call.consuming.renew.mutate({ ...RENEWAL, callerGrants: { read: ['*'] } })),
+  ).rejects.toThrow('restricted');
 });

@@ -1,6 +1,6 @@
 /**
  * Splits a tail into batches. It takes no records beyond the requested batch, so a batch's cursor covers no later
- * record. In a serial partition, a batch never ends inside a write (I38), and neither does a page.
+ * record. In a serial partition, a batch never ends inside a write (I38).
  */
 import { isSerialPartition } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -18,6 +18,9 @@ export interface Batch {
   readonly state: string | undefined;
 }
 
+/** Where a batch ends even inside a write. Only a stopped clock or an import gives so many records one time. */
+const UNIT_MAX = { records: 100_000, bytes: 256 * 1024 * 1024 };
+
 export class BatchReader {
   /** Whether the tail has skipped records by their time. */
   hasUsedTime = false;
@@ -29,6 +32,8 @@ export class BatchReader {
   #at = 0;
   #state: string | undefined;
   #hasCaughtUp = false;
+  /** Whether the next batch that ends completes the backlog. */
+  #owesCaughtUp = false;
   #isFetching = false;
   #failure: { readonly thrown: unknown } | undefined;
   #wake = (): void => {};
@@ -51,9 +56,10 @@ export class BatchReader {
       for (let last = records.at(-1); this.#at < page.records.length;) {
         const record = page.records[this.#at] as TailedFrame;
         const isFull = records.length >= batchRecordsMax || bytes >= batchBytesMax;
+        const mayGrow = isSerial && records.length < UNIT_MAX.records && bytes < UNIT_MAX.bytes;
         // @mutation batch-splits-write
-        if (last !== undefined && isFull && !(isSerial && isSameUnit(last.frame, record.frame)))
-          return { records, cursor: last.cursor, isCaughtUp: false, state: undefined };
+        if (last !== undefined && isFull && !(mayGrow && isSameUnit(last.frame, record.frame)))
+          return this.#batchOf(records, last.cursor);
         if (last === undefined) untilMs = this.#runtime.now() + batchWaitMs;
         records.push(record);
         [last, bytes, this.#state] = [record, bytes + record.frame.length, undefined];
@@ -61,11 +67,13 @@ export class BatchReader {
       }
       [this.#page, this.#state] = [undefined, page.isCaughtUp ? page.state : this.#state];
       this.#hasCaughtUp ||= page.isCaughtUp === true;
-      const isCaughtUp = page.isCaughtUp === true && onCaughtUp !== undefined;
+      this.#owesCaughtUp ||= page.isCaughtUp === true && onCaughtUp !== undefined;
       const isFull = records.length >= batchRecordsMax || bytes >= batchBytesMax;
-      const isDone = isCaughtUp || isFull || (records.length === 0 && this.#hasCaughtUp);
-      const next = isDone ? undefined : await this.#fetch(untilMs, records.length > 0);
-      if (next === undefined) return { records, cursor: page.cursor, isCaughtUp, state: this.#state };
+      const isDone = this.#owesCaughtUp || isFull || (records.length === 0 && this.#hasCaughtUp);
+      let next: TailedPage | undefined;
+      if (page.mayEndInWrite && records.length > 0) next = await this.#fetch(Number.POSITIVE_INFINITY);
+      else if (!isDone) next = await this.#fetch(untilMs, records.length > 0);
+      if (next === undefined) return this.#batchOf(records, page.cursor);
       page = next;
     }
   }
@@ -73,6 +81,12 @@ export class BatchReader {
   /** Releases the tail's iterator. Call it only after the tail's signal has aborted. */
   async close(): Promise<void> {
     await this.#pages.return?.();
+  }
+
+  #batchOf(records: readonly TailedFrame[], cursor: Cursor): Batch {
+    const isCaughtUp = this.#owesCaughtUp;
+    this.#owesCaughtUp = false;
+    return { records, cursor, isCaughtUp, state: this.#page === undefined ? this.#state : undefined };
   }
 
   /**

@@ -111,9 +111,9 @@ export function encodeItems(partition: string, items: readonly Uint8Array[]): Ui
 }
 
 /** Decodes the items of all groups. Throws like decodePacked(). */
-export function decodeItems(packed: Uint8Array): Uint8Array[] {
+export function decodeItems(packed: Uint8Array, itemsMax?: number): Uint8Array[] {
   const items: Uint8Array[] = [];
-  for (const group of decodePacked(packed))
+  for (const group of decodePacked(packed, itemsMax))
     for (let i = 0; i < group.ends.length; i++) items.push(itemAt(group, i));
   return items;
 }
@@ -225,7 +225,7 @@ function writeGroupHead(view: DataView, start: number, partition: string, items:
  * Decodes packed groups as views of `bytes`. Throws MALFORMED for invalid input and TOO_LARGE beyond the limits. Never
  * reads out of bounds.
  */
-export function decodePacked(bytes: Uint8Array): PackedGroup[] {
+export function decodePacked(bytes: Uint8Array, itemsMax: number = LIMITS.batchRecordsMax): PackedGroup[] {
   const reader = new Reader(bytes);
   if (reader.u8() !== PACKED_FORMAT) throw new MendlogError('MALFORMED', 'unknown format of packed groups');
   const groupCount = reader.u32();
@@ -236,7 +236,7 @@ export function decodePacked(bytes: Uint8Array): PackedGroup[] {
     const partition = reader.name(reader.u8());
     const itemCount = reader.u32();
     itemsInAll += itemCount;
-    if (itemsInAll > LIMITS.batchRecordsMax) throw tooMany('records', itemsInAll, LIMITS.batchRecordsMax);
+    if (itemsInAll > itemsMax) throw tooMany('records', itemsInAll, itemsMax);
     reader.expect(itemCount * 4);
     const ends = new Uint32Array(itemCount);
     let end = 0;

@@ -33,6 +33,8 @@ export interface FollowPage {
   readonly isCaughtUp?: boolean | undefined;
   /** Set with `isCaughtUp` if the replica holds nothing further: the state that is now delivered, as in Change. */
   readonly state?: string | undefined;
+  /** Set in a serial partition if the next page follows at once, and may have more of this page's last write. */
+  readonly mayEndInWrite?: boolean | undefined;
   /** Set if the reader had no place in the store, and has skipped records by their time. */
   readonly hasUsedTime?: boolean | undefined;
 }

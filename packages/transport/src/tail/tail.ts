@@ -46,7 +46,8 @@ export interface TailedFrame {
   readonly cursor: Cursor;
 }
 
-export interface TailedPage extends Pick<FollowPage, 'cursor' | 'isCaughtUp' | 'state' | 'hasUsedTime'> {
+export interface TailedPage
+  extends Pick<FollowPage, 'cursor' | 'isCaughtUp' | 'state' | 'hasUsedTime' | 'mayEndInWrite'> {
   readonly records: TailedFrame[];
 }
 
@@ -78,9 +79,9 @@ export async function* tailPages(
         for (const gap of page.gaps ?? []) onGap({ partition, ...gap }, reachedTo);
         for (const version of page.lost ?? []) onLost({ partition, version });
         const records = withoutRepeats(recordsOf(page, settings), delivered, isSerialPartition(partition));
-        const { isCaughtUp, state, hasUsedTime } = page;
+        const { isCaughtUp, state, hasUsedTime, mayEndInWrite } = page;
         ({ cursor } = page);
-        yield { records, cursor, isCaughtUp, state, hasUsedTime };
+        yield { records, cursor, isCaughtUp, state, hasUsedTime, mayEndInWrite };
         isCallingBack = false;
       }
     } catch (thrown) {
@@ -108,7 +109,7 @@ export function isSameUnit(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 function recordsOf(page: FollowPage, { sinceMs = 0, isWanted }: TailSettings): TailedFrame[] {
-  const frames = page.records === 0 ? [] : decodeItems(page.packed);
+  const frames = page.records === 0 ? [] : decodeItems(page.packed, page.records);
   const records: TailedFrame[] = [];
   for (const [i, frame] of frames.entries())
     if (frameTimeMs(frame) >= sinceMs && isWanted?.(frame) !== false)

@@ -295,7 +295,8 @@ class Reader implements Disposable {
 
   #pageOf(contents: Contents, isCaughtUp = false): FollowPage {
     const [cursor, watch] = [this.#cursor, this.#watch];
-    const page = { ...contents, cursor, head: watch.own.head };
+    const mayEndInWrite = watch.published !== undefined && passedTo(cursor) < this.#bound;
+    const page = { ...contents, cursor, head: watch.own.head, ...(mayEndInWrite && { mayEndInWrite }) };
     this.#sentOutline = outlineOf(cursor);
     if (!isCaughtUp) return page;
     this.#target = undefined;

@@ -36,14 +36,14 @@ export interface LatePage {
 
 /** The size of one subscription item: well below the flow-control window, so that several are in flight. */
 const PAGE = { recordsMax: 1000, bytesMax: 128 * 1024 };
-/** The most that is added to a page to complete a write. Only a stopped clock or an import gives more one time. */
-const UNIT = { records: LIMITS.batchRecordsMax, bytes: LIMITS.messageBytesMax / 2 };
+/** The most that is added to a page to complete a counter, or on each side of a late record to complete its write. */
+const UNIT = { records: LIMITS.batchRecordsMax, bytes: LIMITS.messageBytesMax / 3 };
 
 export function versionOf({ counter, origin = ORIGIN_HIGHEST }: Cursor): Version {
   return { counter, origin };
 }
 
-/** Reads the records above a version, up to the bound. A page never ends within a counter or a serial write. */
+/** Reads the records above a version, up to the bound. A page never ends within a counter. */
 export function readFresh(store: Store, partition: string, after: Version, bound: number): FreshPage {
   const rest = (version: Version, counter: number, limit: number): VersionRange => ({
     from: versionAfter(version) ?? version,
@@ -54,17 +54,10 @@ export function readFresh(store: Store, partition: string, after: Version, bound
   let [frames, to] = [page.frames, bound];
   const last = frames.at(-1);
   if (page.truncated && last !== undefined) {
-    const next = rest(
-      frameVersion(last),
-      isSerialPartition(partition) ? bound : frameCounter(last),
-      UNIT.records,
-    );
+    to = frameCounter(last);
     frames = frames.concat(
-      isSerialPartition(partition)
-        ? restOfUnit(store, partition, last, next)
-        : store.readRange(partition, next, UNIT.bytes).frames,
+      store.readRange(partition, rest(frameVersion(last), to, UNIT.records), UNIT.bytes).frames,
     );
-    to = frameCounter(frames.at(-1) ?? last);
   }
   // Reading has marked the corrupt records.
   const corrupt = corruptWithin(store, partition, rest(after, to, LIMITS.rangesMax));

@@ -38,7 +38,10 @@ test('tail: prints the last records of all partitions together, and names them i
   expect(JSON.parse((await run("tail 'db*' --json")).stdout)).toMatchObject({ partition: 'db', value: 'c' });
   expect((await run('tail db')).stdout.split('\t').slice(2)).toEqual(['', '"c"\n']);
   expect(await run("tail 'none*'")).toMatchObject({ status: 2 });
-  expect(await run('tail db,typo --raw')).toMatchObject({ status: 0, stderr: 'there is no partition typo\n' });
+  expect(await run('tail db,typo --raw')).toMatchObject({
+    status: 0,
+    stderr: 'there is no partition typo\n',
+  });
 });
 
 test('tail --from: one partition continues after the cursor of any line', async () => {

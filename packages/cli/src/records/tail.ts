@@ -48,11 +48,7 @@ export async function runTail(
 }
 
 /** Returns the partitions that match and that the token may read. */
-async function existing(
-  client: Client,
-  patterns: readonly string[],
-  signal: AbortSignal,
-): Promise<string[]> {
+async function existing(client: Client, patterns: readonly string[], signal: AbortSignal): Promise<string[]> {
   // An empty period opens no block.
   const { partitions } = await client.query(patterns, '*', { fromTimeMs: 1, toTimeMs: 0, limit: 1, signal });
   return [...partitions];

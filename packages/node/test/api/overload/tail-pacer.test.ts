@@ -8,7 +8,7 @@ import type { FollowPage, FollowRequest } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
 import { ResponseBudget } from '../../../src/api/overload/response-budget.ts';
 import { TailPacer } from '../../../src/api/overload/tail-pacer.ts';
-import { FORWARDED_BYTES, FORWARDED_BYTES } from '../../../src/replica/tails/tail-service.ts';
+import { FORWARDED_BYTES } from '../../../src/replica/tails/tail-service.ts';
 
 const MB = 1_000_000;
 const PAGES = [1, 2, 3, 4, 5];

@@ -248,10 +248,17 @@ test("the console's tail: follows a list of patterns, and has a heartbeat", asyn
   using lines = await tail({ partition: 'page-*,also', q: 'n:>0 | fields n' }, { api: 'console' });
   expect(await lines.until(2)).toEqual([[], []]);
   const { id, version } = await client.partition('page-new').append({ n: 1 });
-  const arrived = await soon('the new line', async () => (await lines.until(0)).flat(), ({ length }) => length > 0);
+  const arrived = await soon(
+    'the new line',
+    async () => (await lines.until(0)).flat(),
+    ({ length }) => length > 0,
+  );
   const [timeMs, row] = [expect.any(Number), { n: 1, _partition: 'page-new', _version: version }];
   expect(arrived).toEqual([{ id, timeMs, eventTimeMs: timeMs, row }]);
-  for (const mistake of [{ partition: 'a b', q: '*' }, { partition: 'a*', q: 'a AND (b' }])
+  for (const mistake of [
+    { partition: 'a b', q: '*' },
+    { partition: 'a*', q: 'a AND (b' },
+  ])
     expect(await ask('tail', mistake, { api: 'console' })).toMatch(/^400 /);
 });
 

@@ -2,12 +2,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { decodeFrame, decodeItems, preferenceList } from '@mendlog/core';
-import { itemsOf } from '@mendlog/transport/items';
-import { AT_START, type FollowPage } from '@mendlog/transport/tail';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { servingStoreOf, takeUntil, valuesUntil } from '@mendlog/test-support/tails';
+import { itemsOf } from '@mendlog/transport/items';
+import { AT_START, type FollowPage } from '@mendlog/transport/tail';
 import { expect, test, vi } from 'vitest';
 import { ChangeFeed } from '../../../src/replica/tails/change-feed.ts';
 import { Readers } from '../../../src/replica/tails/serve-reader.ts';

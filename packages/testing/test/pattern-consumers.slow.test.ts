@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ConsumePatternOptions, createClient, type TailGap } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
+import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
@@ -262,4 +263,89 @@ test("dispatcher: a token can neither hold nor commit another's position", async
   }
   await owner.partition('e.a').append(2);
   expect(await catchUp(service)).toEqual([2]);
+});
+
+test('first pages: they hold only what the token of this call may read', async () => {
+  await using cluster = await BareCluster.start(1);
+  const owner = cluster.client('n1');
+  const as = async (read: string[]) => {
+    const { token } = await owner.createToken('job', { read, append: ['e.*'], prefix: 'acme.' });
+    return callsOf(cluster.client('n1', { token }), 'me');
+  };
+  const news = ({ take }: ReturnType<typeof callsOf>) =>
+    eventually('news', take, ({ turns, refused }) => turns.length + refused.length > 0);
+  for (const name of ['e.b', 'acme.e.a']) await owner.partition(name).append(name);
+  expect(await news(await as(['e.*']))).toMatchObject({ turns: [{ partition: 'e.a' }], refused: [] });
+  // The same worker now has a narrower token of the same name.
+  expect(await news(await as(['e.b']))).toMatchObject({ turns: [], refused: [{ partition: 'e.a' }] });
+});
+
+test('first pages: a call that waits gets none once its token is revoked (I18)', async () => {
+  await using cluster = await BareCluster.start(1);
+  const owner = cluster.client('n1');
+  const { id, token } = await owner.createToken('job', { read: ['e.*'] });
+  const { take } = callsOf(cluster.client('n1', { token, timeoutMs: 2000 }), 'me');
+  await take();
+  const waiting = take().then(
+    ({ turns }) => turns,
+    () => [],
+  );
+  await owner.revokeToken(id);
+  await owner.partition('e.a').append('secret');
+  expect(await waiting).toEqual([]);
+});
+
+test("first pages: they obey the consumer's start and batch size", async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const log = client.partition('e.a');
+  await log.append('early');
+  const from = new Date(Date.now() + 1);
+  await eventually('a later time', () => Date.now() > from.getTime());
+  await log.appendAll(numbers(5));
+  const [stop, batches] = [new AbortController(), [] as unknown[][]];
+  await client.consume('e.*', 'c', (records) => batches.push(records.map(({ value }) => value)), {
+    from,
+    batchRecordsMax: 2,
+    signal: stop.signal,
+    onCaughtUp: () => stop.abort(),
+  });
+  expect(batches).toEqual([[0, 1], [2, 3], [4]]);
+});
+
+/** Starts a worker with one slot, which takes turns ahead because they are short, until it sticks in a handler. */
+async function startStuckWorker(client: Client) {
+  await Promise.all(numbers(200).map((i) => client.partition(`e.${i}`).append(i)));
+  const [stuck, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let count = 0;
+  const worker = startWorker(client, { concurrency: 1 }, async () => {
+    if (++count !== 20) return;
+    stuck.resolve();
+    await gate.promise;
+  });
+  await stuck.promise;
+  return Object.assign(worker, { resume: gate.resolve });
+}
+
+test('turns ahead: a worker that is stuck gives them to another', async () => {
+  await using cluster = await BareCluster.start(1);
+  await using first = await startStuckWorker(cluster.client('n1'));
+  await using second = startWorker(cluster.client('n1'));
+  await second.until(180).finally(first.resume);
+  await Promise.all([first.caughtUp(), second.caughtUp()]);
+  expect([...first.values, ...second.values].sort()).toEqual(numbers(200).sort());
+});
+
+test('turns ahead: none begins after the lease of a worker that was blocked', async () => {
+  await using cluster = await BareCluster.start(1);
+  await using worker = await startStuckWorker(cluster.client('n1'));
+  await cluster.stop('n1');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CONSUMER_LEASE_MS);
+  worker.resume();
+  // A turn that began would need no node, because it has its pages.
+  await delay(100);
+  const handled = worker.values.length;
+  await cluster.start('n1');
+  expect(handled).toBe(20);
+  await eventually('all records', () => new Set(worker.values).size === 200);
 });

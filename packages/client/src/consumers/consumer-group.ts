@@ -5,6 +5,7 @@
  * A turn commits like the consumer of one partition (consume.ts). So a mistake here can delay records, but not skip one.
  */
 import { backoffMs, LIMITS, MendlogError } from '@mendlog/core';
+import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { type ConsumeSettings, consumeSettings } from './consume-options.ts';
@@ -21,12 +22,13 @@ interface PendingCommit extends PromiseWithResolvers<boolean> {
 /** A turn that the worker has taken ahead, and has no slot for yet. */
 interface Waiting extends Term {
   readonly droppedTo: number;
-  readonly takenMs: number;
+  /** When it is given back. */
+  readonly untilMs: number;
 }
 
 /**
  * A worker whose turns are short takes as many ahead as it can start within `ms`, so that they share their calls and
- * flushes. It gives back one that has waited twice as long.
+ * flushes. It gives back one that has waited twice as long, or until the worker's lease may have expired.
  */
 const AHEAD = { ms: 250, max: 256 };
 
@@ -105,7 +107,18 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   finished(slotMs: number): void {
     this.#slotsUsed--;
     this.#slotMs = Number.isFinite(this.#slotMs) ? 0.9 * this.#slotMs + 0.1 * slotMs : slotMs;
+    this.#giveBack();
     this.#fillSlots();
+  }
+
+  /** Forgets the turns that have waited too long. The next call leaves them out, which frees them for any worker. */
+  #giveBack(): void {
+    const nowMs = this.pool.runtime.now();
+    for (const [partition, { untilMs }] of this.#waiting) {
+      if (nowMs < untilMs && !this.signal.aborted) continue;
+      this.#waiting.delete(partition);
+      this.#slotMs = Number.POSITIVE_INFINITY;
+    }
   }
 
   #fillSlots(): void {
@@ -120,11 +133,8 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   /** Makes one call to the dispatcher, and resolves to whether it was answered. */
   async #take(signal: AbortSignal): Promise<boolean> {
     const { runtime } = this.pool;
-    for (const [partition, { takenMs }] of this.#waiting) {
-      if (runtime.now() - takenMs < 2 * AHEAD.ms && !this.signal.aborted) continue;
-      this.#waiting.delete(partition);
-      this.#slotMs = Number.POSITIVE_INFINITY;
-    }
+    const expiresMs = runtime.now() + (this.#settings.leaseMs ?? CONSUMER_LEASE_MS);
+    this.#giveBack();
     const running = [...this.#turns].flatMap(([partition, { turn }]) => (turn.isHeld ? partition : []));
     const held = [...new Set([...running, ...this.#waiting.keys()])];
     const response = await this.#send({ held }, signal).catch((thrown: unknown) =>
@@ -140,8 +150,8 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
       if (turn?.isHeld) turn.polled(dropped);
     }
     for (const { partition, error } of refused) this.#leaveOut(partition, MendlogError.fromShape(error));
-    for (const { partition, ...term } of turns)
-      this.#waiting.set(partition, { ...term, takenMs: runtime.now() });
+    const untilMs = Math.min(expiresMs, runtime.now() + 2 * AHEAD.ms);
+    for (const { partition, ...term } of turns) this.#waiting.set(partition, { ...term, untilMs });
     this.#fillSlots();
     this.review();
     const { onCaughtUp } = this.#settings;
@@ -188,7 +198,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     }
   }
 
-  #begin(partition: string, { droppedTo, takenMs: _, ...term }: Waiting): void {
+  #begin(partition: string, { droppedTo, untilMs: _, ...term }: Waiting): void {
     const settings = this.#settingsOf(partition);
     const before = this.#turns.get(partition);
     const delivery = this.#deliveries.getOrInsertComputed(

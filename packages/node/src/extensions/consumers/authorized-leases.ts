@@ -9,6 +9,12 @@ type LeaseHandlers = TokenHandlers<typeof declared>;
 
 export function authorizedLeases(identity: Identity, handlers: LeaseHandlers): LeaseHandlers {
   return {
+    /** The response holds records, and the token may have ended while the call waited for them. */
+    async take(request, caller) {
+      const response = await handlers.take(request, caller);
+      identity.expectServed?.();
+      return response;
+    },
     keep({ leases }, caller) {
       for (const [partition] of leases) expectPartition(identity, 'read', partition);
       return handlers.keep(

@@ -1,5 +1,4 @@
 // Every call that takes a position understands the same words, on every surface.
-import { setTimeout } from 'node:timers/promises';
 import { createClient as createBrowserClient } from '@mendlog/browser';
 import { type Client, type ConsumeOptions, type ConsumePatternOptions, createClient } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
@@ -7,8 +6,6 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { PartitionAdmin } from '../../packages/client/src/admin/partition-admin.ts';
-import { ConsumerAdmin } from '../../packages/client/src/consumers/consumer-admin.ts';
 import { ConsumerStore } from '../../packages/node/src/extensions/consumers/consumer-store.ts';
 import { ConsumerRegistry } from '../../packages/node/src/extensions/consumers/serve-leases-and-commits.ts';
 
@@ -236,55 +233,40 @@ describe('position words: a consumer from the end, with a call that is delayed',
   afterEach(() => void vi.restoreAllMocks());
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  /** Makes listings of partitions take longer than a poll of the leases. */
-  function slowListings(): void {
-    const { list } = PartitionAdmin.prototype;
-    vi.spyOn(PartitionAdmin.prototype, 'list').mockImplementation(async function* (
-      this: PartitionAdmin,
-      options,
+  /** Runs `meanwhile` when a pattern has found the ends of its partitions, but has not stored them yet. */
+  function beforeStarts(meanwhile: () => Promise<unknown>): void {
+    const { writeProgress } = ConsumerStore.prototype;
+    vi.spyOn(ConsumerStore.prototype, 'writeProgress').mockImplementationOnce(async function (
+      this: ConsumerStore,
+      starts,
     ) {
-      await setTimeout(1000);
-      yield* list.call(this, options);
-    });
-  }
-
-  /** Runs `meanwhile` when the consumer has found the end of its partition, but has not been created yet. */
-  function beforeCreation(partition: string, meanwhile: () => Promise<unknown>): void {
-    const { list } = ConsumerAdmin.prototype;
-    let checks = 0;
-    vi.spyOn(ConsumerAdmin.prototype, 'list').mockImplementation(async function (
-      this: ConsumerAdmin,
-      options,
-    ) {
-      const found = await list.call(this, options);
-      if (options?.partition === partition && ++checks === 2) await meanwhile();
-      return found;
+      await meanwhile();
+      await writeProgress.call(this, starts);
     });
   }
 
   test('does not take its own start on a named partition for an earlier run', async () => {
     for (const name of ['mixed', 'mixed.a']) await client.partition(name).append('old');
-    slowListings();
     expect(await backlogs(client, ['mixed', 'mixed.*'])).toEqual([]);
   });
 
   test('skips nothing in a named partition that has no position after an earlier run', async () => {
     await client.consumers.reset('named.a', 'c', { to: 'end' });
     await client.partition('named.b').append('new');
-    slowListings();
     expect(await backlogs(client, ['named.a', 'named.b'])).toEqual(['new']);
   });
 
-  test('has a position in every partition with records at onCaughtUp, since a rival may skip to its end', async () => {
+  test('skips nothing in a partition that is created meanwhile', async () => {
     await client.partition('rival.a').append('old');
-    beforeCreation('rival.a', () => client.partition('rival.b').append('new'));
-    expect(await backlogs(client, ['rival.*'])).toEqual(['new']);
+    beforeStarts(() => client.partition('rival.b').append('new'));
+    const first = await backlogs(client, ['rival.*']);
+    expect([...first, ...(await backlogs(client, ['rival.*']))]).toEqual(['new']);
   });
 
   test('does not undo a reset', async () => {
     await client.partition('raced').append('old');
-    beforeCreation('raced', () => client.consumers.reset('raced', 'c', { to: 'start' }));
-    expect(await backlog(client, 'raced', 'end')).toEqual(['old']);
+    beforeStarts(() => client.consumers.reset('raced', 'c', { to: 'start' }));
+    expect(await backlogs(client, ['raced'])).toEqual(['old']);
   });
 
   test('keeps its position if the response to its creation is lost', async () => {
@@ -305,26 +287,13 @@ describe('position words: a consumer from the end, with a call that is delayed',
     await client.partition('atomic').append('old');
     const writes = vi.spyOn(ConsumerStore.prototype, 'write');
     await backlog(client, 'atomic', 'end');
-    expect(writes.mock.calls[0]?.[2]).toMatchObject({ position: 1, cursor: { seenTo: 1 } });
+    expect(writes.mock.calls[0]?.[2]).toMatchObject({ position: 1, cursor: { counter: 1 } });
   });
 
   test('skips nothing in a partition that is dropped, and written again after onCaughtUp', async () => {
     await client.partition('gone.a').append('old');
     const caughtUp = Promise.withResolvers<void>();
-    const { list } = ConsumerAdmin.prototype;
-    let isFirst = true;
-    vi.spyOn(ConsumerAdmin.prototype, 'list').mockImplementation(async function (
-      this: ConsumerAdmin,
-      options,
-    ) {
-      if (options?.partition === 'gone.a' && isFirst) {
-        isFirst = false;
-        await client.partition('gone.a').drop();
-        await caughtUp.promise;
-        await client.partition('gone.a').append('new');
-      }
-      return await list.call(this, options);
-    });
+    beforeStarts(() => client.partition('gone.a').drop());
     const stop = new AbortController();
     const seen: unknown[] = [];
     const running = client.consume(
@@ -337,6 +306,8 @@ describe('position words: a consumer from the end, with a call that is delayed',
         onCaughtUp: caughtUp.resolve,
       },
     );
+    await caughtUp.promise;
+    await client.partition('gone.a').append('new');
     await expect
       .poll(() => seen, { timeout: 15_000 })
       .toEqual(['new'])

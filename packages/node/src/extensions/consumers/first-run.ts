@@ -13,15 +13,13 @@ import {
 import type { Due } from './due-partitions.ts';
 import type { TakeRequest } from './messages.ts';
 import type { SweepParts } from './pattern-sweep.ts';
-import { type PatternWorker, selects } from './pattern-worker.ts';
+import { overlaps, type PatternWorker, selects } from './pattern-worker.ts';
 import { refusalOf } from './positions.ts';
 
 interface FirstRun {
   readonly worker: PatternWorker;
   /** The selections with which the consumer has run before. */
   readonly started: readonly Selection[];
-  /** Whether the consumer has a position in one of the worker's partitions. */
-  readonly hasPositions: boolean;
 }
 
 /** The position of a partition that is newer than the consumer. */
@@ -34,7 +32,7 @@ export function newPosition(from: TakeRequest['from'], principal: string | undef
 export async function storeStarts(
   { stored, records }: SweepParts,
   listed: readonly Due[],
-  { worker, started, hasPositions }: FirstRun,
+  { worker, started }: FirstRun,
 ): Promise<void> {
   const { caller, selection } = worker;
   const { name, from } = worker.request;
@@ -48,7 +46,7 @@ export async function storeStarts(
   // In ff76e69, a first run that found no partition stored a position under the pattern's prefix.
   const marks = selection.patterns.map((pattern) => consumerId(pattern.replace('*', '') || '-', name));
   // Once the consumer has run on some of its partitions, `from: 'end'` skips nothing.
-  const hasRun = started.length > 0 || hasPositions || (await stored.read(marks)).some(Boolean);
+  const hasRun = worker.hasPositions || started.some((other) => overlaps(other, selection)) || (await stored.read(marks)).some(Boolean);
   const startOf = ({ head, trimmedTo, state, hasDiffered }: Due): Partial<Progress> | undefined => {
     if (typeof from === 'number') return { startsAfter: undefined };
     if (from === 'start' || hasRun) return trimmedTo > 0 ? { startsAfter: trimmedTo } : undefined;

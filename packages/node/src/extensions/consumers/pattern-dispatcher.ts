@@ -92,7 +92,7 @@ export class PatternDispatcher {
     try {
       this.#expectOpen();
       const worker = this.#workers.get(request.owner) ?? (await this.#join(request, original));
-      [worker.request, worker.seenMs] = [request, runtime.now()];
+      [worker.request, worker.caller, worker.seenMs] = [request, original, runtime.now()];
       // A worker makes one call at a time, so what it does not list has not reached it, or was given up.
       this.partitions.releaseAll(worker.owner, new Set(request.held));
       this.wake();
@@ -255,9 +255,9 @@ export class PatternDispatcher {
     const workers = [...this.#workers.values()];
     this.#following?.abort();
     this.#following = following;
-    const onPage = async (isComplete: boolean, hasPositions: boolean): Promise<void> => {
+    const onPage = async (isComplete: boolean): Promise<void> => {
       for (const worker of workers)
-        if (isComplete && worker.sweep === undefined) await this.#start(worker, hasPositions);
+        if (isComplete && worker.sweep === undefined) await this.#start(worker);
       this.wake();
     };
     const sweep = { name: this.#name, workers, onPage, signal: following.signal };
@@ -269,11 +269,11 @@ export class PatternDispatcher {
   }
 
   /** Lets a worker take partitions, once the starts of its first run are stored. */
-  #start(worker: PatternWorker, hasPositions: boolean): Promise<void> {
+  #start(worker: PatternWorker): Promise<void> {
     return this.#mutex.run('', async () => {
       const { started } = this.#lease;
       if (!started.some((other) => JSON.stringify(other) === JSON.stringify(worker.selection))) {
-        await storeStarts(this.#parts, [...this.partitions.due.values()], { worker, started, hasPositions });
+        await storeStarts(this.#parts, [...this.partitions.due.values()], { worker, started });
         await this.#expectCurrent();
         await this.#lease.save([...this.#workers.values()], worker.selection);
       }

@@ -13,8 +13,8 @@ export interface SweepParts extends Uses<'runtime' | 'records'> {
 interface Sweep {
   readonly name: string;
   readonly workers: readonly PatternWorker[];
-  /** Called after each page, with whether all partitions are listed, and whether one of them had a position. */
-  readonly onPage: (isComplete: boolean, hasPositions: boolean) => Promise<void>;
+  /** Called after each page, with whether all partitions are listed. */
+  readonly onPage: (isComplete: boolean) => Promise<void>;
   readonly signal: AbortSignal;
 }
 
@@ -30,7 +30,6 @@ export async function sweepAndFollow(
   const { name, workers, onPage, signal } = sweep;
   const patterns = [...new Set(workers.flatMap(({ selection }) => selection.patterns))];
   const request = { patterns: patterns.length > LIMITS.rangesMax ? ['*'] : patterns, sinceMs: 0 };
-  let hasPositions = false;
   while (!signal.aborted) {
     try {
       for await (const { changes, completeMs } of records.tails.changes(request, signal)) {
@@ -41,12 +40,13 @@ export async function sweepAndFollow(
           const found = isListing
             ? await stored.read(chunk.map(({ partition }) => consumerId(partition, name)))
             : [];
-          hasPositions ||= found.some((one) => one !== undefined);
+          for (const worker of workers)
+            worker.hasPositions ||= chunk.some(({ partition }, i) => found[i] && worker.sees(partition));
           // @mutation sweep-by-head
           for (const [i, change] of chunk.entries())
             if (found[i]?.state !== change.state) partitions.add(change);
         }
-        await onPage(!isListing, hasPositions);
+        await onPage(!isListing);
       }
     } catch (thrown) {
       // The workers' own calls fail in an outage, and report it.

@@ -9,17 +9,24 @@ export function selects({ patterns, except }: Selection, partition: string): boo
   return patterns.some((one) => covers(one, partition)) && !except.some((one) => covers(one, partition));
 }
 
+/** Whether a partition may be in both selections. */
+export function overlaps(a: Selection, b: Selection): boolean {
+  return [...a.patterns, ...b.patterns].some((pattern) => selects(a, pattern) && selects(b, pattern));
+}
+
 export class PatternWorker {
   readonly owner: string;
   readonly selection: Selection;
-  readonly caller: OriginalCaller;
   /** The partitions that its token was refused, with the time of the next attempt. Other workers may get those. */
   readonly refused = new Map<string, number>();
-  /** Its latest call, and when that began. */
+  /** Its latest call, who made that, and when it began. */
   request: TakeRequest;
+  caller: OriginalCaller;
   seenMs = 0;
   /** The sweep that the worker began with. Undefined until that is complete. */
   sweep: number | undefined;
+  /** Whether its sweep has found a position in one of its partitions. */
+  hasPositions = false;
   /** Ends the wait of its call in progress. */
   wake = (): void => {};
 

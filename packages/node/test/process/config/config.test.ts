@@ -98,6 +98,7 @@ describe('config', () => {
         MENDLOG_ACCESS: 'tokens',
         MENDLOG_COMPRESSION: 'none',
         MENDLOG_TOKEN_LEASE_MS: '5000',
+        MENDLOG_TAILS_MAX: '35',
         MENDLOG_TLS_CERT_FILE: '/cert.pem',
         MENDLOG_TLS_KEY_FILE: '/key.pem',
         MENDLOG_TLS_CLIENT_CA_FILE: '/ca.pem',
@@ -120,6 +121,7 @@ describe('config', () => {
     const entrance = {
       access: 'tokens',
       tokenLeaseMs: 5000,
+      tailsMax: 35,
       suspectAfterMs: 700,
       deadAfterMs: 2100,
       tls: { certFile: '/cert.pem', keyFile: '/key.pem', clientCaFile: '/ca.pem' },

@@ -62,7 +62,7 @@ const FIRST_FORM = { ...at('a', 4), lowWater: 10, others: [at('b', 3)] };
 const PLACES = [{ store: storeTag('A'), arrival: 4, ordinal: 1 }, placeIn('B', 3, 1, true)];
 
 test('cursor: an object of ff76e69 keeps its places, time and watermarks', () => {
-  const marks = { trimmedTo: 2, purgedTo: 3 };
+  const marks = { trimmedTo: 2, purgedTo: 3, delivered: [{ origin: 'a', from: 11, to: 14 }] };
   const old = { ...FIRST_FORM, ...marks, partition: 'p', seenTo: 12, lowWaterMs: NOW_MS, sinceMs: 5 };
   expect(parseCursor('p', old)).toEqual({
     from: { counter: 12, places: PLACES, timeMs: NOW_MS, ...marks },
@@ -80,6 +80,7 @@ test('cursor: an invalid object, or that of another partition, is refused', () =
     { arrival: Number.NaN },
     { seenTo: '1' },
     { others: [null] },
+    { delivered: [null] },
     { partition: 'q' },
   ];
   for (const wrong of [null, 7, '{}', ...changes.map((change) => ({ ...FIRST_FORM, ...change }))])

@@ -7,6 +7,7 @@
  */
 import { crc32 } from 'node:zlib';
 import type { ArrivalCursor } from '@mendlog/core';
+import type { Run } from './delivered-runs.ts';
 
 /** A position in the order in which records arrived at a store. */
 export interface Place {
@@ -32,6 +33,8 @@ export interface Cursor {
   /** The watermarks as last seen. Without them, whatever was removed before the first read is no gap. */
   readonly trimmedTo?: number | undefined;
   readonly purgedTo?: number | undefined;
+  /** What a cursor object had delivered beyond its places. The reader skips it, and no later cursor has it. */
+  readonly delivered?: readonly Run[] | undefined;
 }
 
 /** The cursor after all that was acknowledged before its first read. */

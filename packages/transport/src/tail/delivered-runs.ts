@@ -5,15 +5,20 @@
 import { frameAppendKeyAt, frameCounter, frameHasKey, frameVersion, LIMITS } from '@mendlog/core';
 
 /** Versions with one origin and consecutive counters, both ends included. */
-interface Run {
+export interface Run {
   readonly origin: string;
   readonly from: number;
   to: number;
 }
 
 export class DeliveredRuns {
-  #runs: Run[] = [];
-  #highest = 0;
+  #runs: Run[];
+  #highest: number;
+
+  constructor(runs: readonly Run[] = []) {
+    this.#runs = runs.slice(-LIMITS.deliveredRunsMax).map((run) => ({ ...run }));
+    this.#highest = Math.max(0, ...this.#runs.map(({ to }) => to));
+  }
 
   has(frame: Uint8Array): boolean {
     if (frameCounter(frame) > this.#highest) return false;

@@ -4,6 +4,7 @@
  */
 import type { ArrivalCursor } from '@mendlog/core';
 import { type Cursor, placeAt } from './cursor.ts';
+import type { Run } from './delivered-runs.ts';
 
 interface ObjectCursor extends ArrivalCursor {
   readonly partition?: string;
@@ -16,6 +17,7 @@ interface ObjectCursor extends ArrivalCursor {
   readonly trimmedTo?: number;
   readonly purgedTo?: number;
   readonly sinceMs?: number;
+  readonly delivered?: readonly Run[];
 }
 
 /** Converts a cursor object. Returns undefined if it is none, or belongs to another partition. */
@@ -25,12 +27,13 @@ export function fromObjectCursor(
 ): { readonly from: Cursor; readonly sinceMs: number | undefined } | undefined {
   const old = (given ?? {}) as ObjectCursor;
   const { partition = name, others, lowWater, lowWaterMs = 0, seenTo = lowWater, sinceMs } = old;
-  const { trimmedTo, purgedTo } = old;
+  const { trimmedTo, purgedTo, delivered } = old;
   const numbers = [lowWater, lowWaterMs, seenTo, trimmedTo ?? 0, purgedTo ?? 0, sinceMs ?? 0];
   if (partition !== name || !numbers.every(isCount) || !Array.isArray(others)) return undefined;
   if (![old, ...others].every(isPosition)) return undefined;
+  if (delivered !== undefined && !(Array.isArray(delivered) && delivered.every(isRun))) return undefined;
   const places = [placeAt(old), ...others.map((other) => ({ ...placeAt(other), isBehind: true }))];
-  return { from: { counter: seenTo, places, timeMs: lowWaterMs, trimmedTo, purgedTo }, sinceMs };
+  return { from: { counter: seenTo, places, timeMs: lowWaterMs, trimmedTo, purgedTo, delivered }, sinceMs };
 }
 
 /** Returns a consumer's stored cursor in today's form. */
@@ -41,6 +44,10 @@ export function storedCursor(stored: Cursor | undefined): Cursor | undefined {
 
 function isPosition(position: Partial<ArrivalCursor> | null): boolean {
   return typeof position?.storeId === 'string' && isCount(position.arrival) && isCount(position.ordinal);
+}
+
+function isRun(run: Partial<Run> | null): boolean {
+  return typeof run?.origin === 'string' && isCount(run.from) && isCount(run.to);
 }
 
 function isCount(value: number | undefined): boolean {

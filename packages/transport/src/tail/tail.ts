@@ -57,9 +57,10 @@ export async function* tailPages(
   partition: string,
   settings: TailSettings,
 ): AsyncGenerator<TailedPage, never, undefined> {
-  const { consistency, signal, onGap, onLost, delivered = new DeliveredRuns() } = settings;
+  const { consistency, signal, onGap, onLost } = settings;
   const outage = new Outage(source, partition, settings);
   let { from: cursor, firstPages, onBegin } = settings;
+  const { delivered = new DeliveredRuns(typeof cursor === 'function' ? [] : cursor.delivered) } = settings;
   for (;;) {
     signal?.throwIfAborted();
     // The errors of the callbacks are not those of the subscription.

@@ -89,13 +89,13 @@ test('relayed tails: a tail returns to the address of its replica once that resp
   await log.append('relayed');
   await using tail = log.tail({ from: 'start' });
   await tail.next();
-  const gateway = poolOf(client).relays[0]?.connection;
-  expect(gateway?.pendingBytes).toBeGreaterThan(0);
+  const gateway = poolOf(client).peek(log.name);
+  expect(gateway.pendingBytes).toBeGreaterThan(0);
   cluster.setFirewall('open');
   await eventually(
     'the gateway to have no subscription',
     () => log.append('more').then(() => tail.next()),
-    () => gateway?.pendingBytes === 0,
+    () => gateway.pendingBytes === 0,
   );
 });
 

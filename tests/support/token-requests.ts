@@ -1,6 +1,14 @@
 // Clusters that require tokens, and requests to them.
+
 import { type Client, createClient } from '@mendlog/client';
-import { createGateway, type Gateway, type GatewayOptions, type NodeOptions } from '@mendlog/node';
+import {
+  createGateway,
+  type Gateway,
+  type GatewayOptions,
+  type NodeCalls,
+  type NodeOptions,
+} from '@mendlog/node';
+import { Connection } from '@mendlog/transport/connection';
 import type { BareCluster } from './bare-cluster.ts';
 
 const secret = 'a secret for the tests of tokens';
@@ -30,4 +38,15 @@ export async function statusOf(url: string, token: string, path = '/api/partitio
   });
   await response.arrayBuffer();
   return response.status;
+}
+
+/** Asks one node or gateway for a consumer's lease. */
+export async function renewAt(
+  url: string,
+  token: string,
+  renewal: Parameters<NodeCalls['consuming']['renew']['mutate']>[0],
+): Promise<unknown> {
+  const connection = new Connection<NodeCalls>({ url, token });
+  await connection.waitUntilOpen(5000);
+  return await connection.call.consuming.renew.mutate(renewal).finally(() => connection.close());
 }

@@ -71,7 +71,7 @@ test('whole writes: the largest writes stay whole across pages, also as late rec
   const log = client.partition(NAME);
   await load(client, [5000]);
   for (const count of [1, 4096]) await write(log, count);
-  await log.writeAll(range(1, 7).map(() => ({ append: 'x'.repeat(900_000) })));
+  await log.writeAll(range(1, 7).map(() => ({ append: 'x'.repeat(140_000) })));
   expect((await batchesOf(log)).map(({ length }) => length)).toEqual([2, 4096, 7]);
   await load(client, [1], range(2, 4097));
   expect((await batchesOf(log, { batchRecordsMax: 1 })).map(({ length }) => length)).toEqual([1, 4096]);

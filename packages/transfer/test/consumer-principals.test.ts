@@ -1,9 +1,8 @@
 // A consumer belongs to whoever first ran it, so that no other reader makes it miss records.
-import { type Client, type CreateTokenOptions, createClient } from '@mendlog/client';
+import type { Client, CreateTokenOptions } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
-import { CLOSED, gatewayOf } from '@mendlog/test-support/token-requests';
+import { CLOSED, gatewayOf, renewAt } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
 import { backupCluster, restoreCluster } from '../src/index.ts';
 
 const { secret } = CLOSED;
@@ -75,10 +74,6 @@ test('consumer principal: holds through every node and gateway, and after a rest
     await owner.createToken('analyst', READ),
   ];
   expect(await consume(cluster.client('n1', { token: service.token }))).toBe('allowed');
-  await using client = createClient({ nodes: gateway.urls, token: analyst.token });
-  const { pool } = new ClusterCalls(client, undefined);
-  await pool.ready();
-  await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
   const claim = {
     partitionId: 'orders',
     name: 'billing',
@@ -87,8 +82,8 @@ test('consumer principal: holds through every node and gateway, and after a rest
     callerGrants: { administer: ['*'], read: ['*'] },
     from: 'start' as const,
   };
-  for (const connection of [pool.relays[0]?.connection, ...pool.nodesFor('').map((node) => node.connection)])
-    await expect(connection?.call.consuming.renew.mutate(claim)).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  for (const url of [gateway.url, ...Object.values(cluster.urls)])
+    await expect(renewAt(url, analyst.token, claim)).rejects.toMatchObject({ code: 'FORBIDDEN' });
 
   const from = cluster.dataDirOf('backups');
   await backupCluster(owner, { to: from });

@@ -2,8 +2,8 @@
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { renewAt } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { ClusterCalls } from '../src/cluster/cluster-calls.ts';
 import { backupCluster, restoreCluster } from '../src/index.ts';
 
 const secret = 'the secret of these clusters';
@@ -41,16 +41,8 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
     [reader, 'FORBIDDEN'],
   ] as const) {
     await using client = createClient({ nodes: gateway.urls, token });
-    const { pool } = new ClusterCalls(client, undefined);
-    await pool.ready();
-    await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
-    for (const connection of [
-      pool.relays[0]?.connection,
-      ...pool.nodesFor('').map((node) => node.connection),
-    ]) {
-      const renewal = connection?.call.consuming.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
-      expect(await outcomeOf(Promise.resolve(renewal))).toBe(expected);
-    }
+    for (const url of [gateway.url, ...Object.values(cluster.urls)])
+      expect(await outcomeOf(renewAt(url, token, { ...RENEWAL, callerToken: mirror.id }))).toBe(expected);
     await expect(client.consumers.restrict('api', 'archive', { tokens: null })).rejects.toMatchObject({
       code: 'FORBIDDEN',
     });

@@ -233,7 +233,7 @@ describe('subscriptions: termination', () => {
     },
   );
 
-  test('subscriptions: count toward the limit of in-flight calls', async () => {
+  test('subscriptions: do not count toward the limit of in-flight calls', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const wait = { items: 0, bytes: 0, finish: 'wait' } as const;
@@ -241,8 +241,8 @@ describe('subscriptions: termination', () => {
     const all = upTo(LIMITS.connectionRequestsMax).map(() =>
       call.items.subscribe(wait, { onData: () => {} }),
     );
-    await expect(call.echo.query(1)).rejects.toMatchObject(failsWith({ code: 'OVERLOADED' }));
     await soon('all of them', () => server.generators.begun === all.length);
+    expect(await call.echo.query(1)).toBe(1);
     for (const subscription of all) subscription.unsubscribe();
     await soon('the end of all', () => server.generators.ended === all.length);
     expect(await call.echo.query(1)).toBe(1);

@@ -46,7 +46,10 @@ export async function storeStarts(
   // In ff76e69, a first run that found no partition stored a position under the pattern's prefix.
   const marks = selection.patterns.map((pattern) => consumerId(pattern.replace('*', '') || '-', name));
   // Once the consumer has run on some of its partitions, `from: 'end'` skips nothing.
-  const hasRun = worker.hasPositions || started.some((other) => overlaps(other, selection)) || (await stored.read(marks)).some(Boolean);
+  const hasRun =
+    worker.hasPositions ||
+    started.some((other) => overlaps(other, selection)) ||
+    (await stored.read(marks)).some(Boolean);
   const startOf = ({ head, trimmedTo, state, hasDiffered }: Due): Partial<Progress> | undefined => {
     if (typeof from === 'number') return { startsAfter: undefined };
     if (from === 'start' || hasRun) return trimmedTo > 0 ? { startsAfter: trimmedTo } : undefined;

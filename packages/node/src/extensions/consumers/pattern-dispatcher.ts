@@ -256,8 +256,7 @@ export class PatternDispatcher {
     this.#following?.abort();
     this.#following = following;
     const onPage = async (isComplete: boolean): Promise<void> => {
-      for (const worker of workers)
-        if (isComplete && worker.sweep === undefined) await this.#start(worker);
+      for (const worker of workers) if (isComplete && worker.sweep === undefined) await this.#start(worker);
       this.wake();
     };
     const sweep = { name: this.#name, workers, onPage, signal: following.signal };

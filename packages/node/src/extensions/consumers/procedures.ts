@@ -96,7 +96,10 @@ const OF_PATTERN = { ...MANY, scope: 'cluster', forwardsCaller: true } as const;
 
 export const consuming = {
   /** Waits for a worker's next turns at the partitions of a pattern, and renews its lease. */
-  take: binaryMutation(TakeRequest.extend(CALLER), { ...OF_PATTERN, scope: 'custom' }).returns<TakeResponse>(),
+  take: binaryMutation(TakeRequest.extend(CALLER), {
+    ...OF_PATTERN,
+    scope: 'custom',
+  }).returns<TakeResponse>(),
 
   /** Commits the cursors of a worker's turns, and may end those. Returns whether it still holds each partition. */
   commit: binaryMutation(CommitRequest.extend(CALLER), OF_PATTERN).returns<boolean[]>(),

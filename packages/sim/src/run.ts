@@ -32,19 +32,19 @@ import { GroupsWorkload } from './workloads/groups.ts';
 import { HealingHistoryWorkload } from './workloads/healing-history.ts';
 import { idempotencyWorkloads } from './workloads/idempotency.ts';
 import { MembersWorkload } from './workloads/members.ts';
+import { mirrorWorkload } from './workloads/mirror-consumer.ts';
 import { PartitionsWorkload } from './workloads/partitions.ts';
-import { patternConsumerWorkload } from './workloads/pattern-consumer.ts';
 import { Recorder } from './workloads/recorder.ts';
 import { RecordsWorkload } from './workloads/records.ts';
 import { expiryWorkload, retentionWorkload } from './workloads/retention.ts';
 import { rulesWorkload } from './workloads/rules.ts';
 import { SearchWorkload } from './workloads/search.ts';
 import { serialWorkloads } from './workloads/serial.ts';
-import { type TailPlan, TailWorkload } from './workloads/tails.ts';
+import { TailWorkload } from './workloads/tails.ts';
 import { TokensWorkload } from './workloads/tokens.ts';
 import { VerificationWorkload } from './workloads/verification.ts';
 import { wholeWritesWorkload } from './workloads/whole-writes.ts';
-import type { Workload, WorkloadContext } from './workloads/workload.ts';
+import type { ReaderWorkload, Workload, WorkloadContext } from './workloads/workload.ts';
 import type { TraceLine } from './world/trace.ts';
 import { type Counts, type Violation, World } from './world/world.ts';
 
@@ -140,12 +140,11 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   await Promise.all(cluster.machines.map((machine) => machine.start()));
 
   const context = { cluster, monitors, recorder: new Recorder(world) };
-  const tails = tailsOf(context).map((plan) => new TailWorkload(context, plan));
+  const readers = readersOf(context);
   const degraded = scenario.degradation && new DegradedRun(context, scenario.degradation);
   const workloads: Workload[] = [
     ...(degraded?.workloads ?? workloadsOf(context)),
-    ...tails,
-    ...(scenario.hasAllReaders ? [patternConsumerWorkload(context)] : []),
+    ...readers,
     ...(scenario.simulation === 'serial' && world.randomOf('consumers').chance(0.5)
       ? scenario.partitions.map((partition) => wholeWritesWorkload(partition, context))
       : []),
@@ -199,7 +198,7 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     else if (how < 0.5) cluster.network.cut(linksBetween([machine.id], peers));
     else await machine.shutDown();
     if (await succeed('write', FAILOVER_MS))
-      await Promise.all(tails.map((tail) => world.eventually('I16', () => tail.missing(), FAILOVER_MS)));
+      await Promise.all(readers.map((one) => one.check('I16', FAILOVER_MS)));
   } else if (scenario.epilogue === 'no epilogue') {
     for (const workload of workloads) await workload.epilogue?.();
   } else if (scenario.epilogue === 'restore of all') {
@@ -214,17 +213,19 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   }
 }
 
-function tailsOf({ cluster: { scenario, world } }: WorkloadContext): TailPlan[] {
-  const { simulation, partitions, hasAllReaders } = scenario;
-  const random = world.randomOf('tails');
+function readersOf(context: WorkloadContext): ReaderWorkload[] {
+  const { simulation, partitions, hasAllReaders } = context.cluster.scenario;
+  const random = context.cluster.world.randomOf('tails');
   if (hasAllReaders)
     return [
-      { partition: random.of(partitions) },
-      { partition: random.of(partitions), consistency: 'ONE' },
-      {},
+      new TailWorkload(context, { partition: random.of(partitions) }),
+      new TailWorkload(context, { partition: random.of(partitions), consistency: 'ONE' }),
+      new TailWorkload(context, {}),
+      mirrorWorkload(context, random.of(partitions)),
+      mirrorWorkload(context),
     ];
   return ['records', 'serial'].includes(simulation) && random.chance(0.5)
-    ? [{ partition: partitions[0] }]
+    ? [new TailWorkload(context, { partition: partitions[0] })]
     : [];
 }
 

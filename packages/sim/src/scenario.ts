@@ -83,7 +83,7 @@ export interface Scenario {
     | 'reconnection'
     | 'readers'
   >;
-  /** Adds a tail, a tail at ONE, a pattern tail and a pattern consumer to the workload. */
+  /** Adds a tail, a tail at ONE, a pattern tail, a consumer and a pattern consumer to the workload. */
   readonly hasAllReaders?: boolean;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
@@ -387,8 +387,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     const hasFive = kind !== 'members' && random.chance(0.25);
     let base = SCENARIOS[kind](random);
     while (hasFive && base.node.replicationFactor < 5) base = SCENARIOS[kind](random);
-    // A cursor is larger than the smallest write queues.
-    const limits = { ...base.limits, writeQueueBytesMax: 8000, deliveredRunsMax: random.of([1, 1024]) };
+    // The positions that one call of a worker reads or writes do not fit into the smallest queues.
+    const queues =
+      base.limits.readQueueMax === undefined ? {} : { readQueueMax: 32, writeQueueBytesMax: 8000 };
+    const limits = { ...base.limits, ...queues, deliveredRunsMax: random.of([1, 1024]) };
     // Readers multiply the messages of each write. Only two coordinators need a high rate, to overtake each other.
     const thinkMsMax = Math.max(base.thinkMsMax, base.blocked.length > 0 ? 16 : 120);
     return { ...base, limits, thinkMsMax, hasAllReaders: true };

@@ -123,6 +123,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   #fillSlots(): void {
     for (const [partition, waiting] of this.#waiting) {
+      // @mutation concurrency-ignored
       if (this.#slotsUsed >= this.#settings.concurrency || this.signal.aborted) return;
       this.#waiting.delete(partition);
       this.#slotsUsed++;

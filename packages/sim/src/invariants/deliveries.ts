@@ -3,10 +3,11 @@
  *
  * Order (I44): if a majority had acknowledged A before B began, and B is a majority write too, A comes first.
  * Completeness (I14, I21): every acknowledged record comes, unless it was replaced or the reader was told that it is gone.
+ * Gaps (I45): what a reader is told is true. Otherwise a reader could excuse any record.
  */
 import { frameIsEraser, type LostRecord, type TailGap } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { recordName } from '../cluster/disk.ts';
+import { recordName, type StoredRecord } from '../cluster/disk.ts';
 import { losesData } from '../scenario.ts';
 import type { WorkloadContext } from '../workloads/workload.ts';
 import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.ts';
@@ -49,13 +50,27 @@ export class Deliveries {
   };
 
   readonly onGap = (gap: TailGap): void => {
+    const { cause, partition, from, to } = gap;
+    const text = `is told of a ${cause} of ${partition} from ${from} to ${to}`;
+    const removedTo = this.#watermarks(partition)[cause];
     this.#gaps.push(gap);
-    this.#note('gap reported', `is told of a ${gap.cause} of ${gap.partition} from ${gap.from} to ${gap.to}`);
+    this.#note('gap reported', text);
+    if (to > removedTo)
+      this.#cluster.world.violated(
+        'I45',
+        `a ${this.#reader} ${text}, but it ends at ${removedTo}`,
+        partition,
+      );
   };
 
   readonly onLost = ({ partition, version }: LostRecord): void => {
-    this.#lost.add(`${partition}/${version}`);
-    this.#note('loss reported', `is told of the loss of ${partition}/${version}`);
+    const name = `${partition}/${version}`;
+    const record = this.#ledger.all(partition).find((one) => recordName(one) === name);
+    // The faults leave an intact copy of each record that a majority has held.
+    if (record?.hasMajority && this.#isOwed(record) && !this.#removal(partition)(record))
+      this.#cluster.world.violated('I45', `a ${this.#reader} is told that ${name} is lost`, partition);
+    this.#lost.add(name);
+    this.#note('loss reported', `is told of the loss of ${name}`);
   };
 
   add(partition: string, version: string): void {
@@ -63,12 +78,16 @@ export class Deliveries {
     this.#note(`record of a ${this.#reader}`, `gets ${partition}/${version}`);
   }
 
+  has(record: StoredRecord): boolean {
+    return this.#positions.has(recordName(record));
+  }
+
   /** Describes the records that the reader has yet to deliver, if there are any. */
   missing(partitions: readonly string[]): string | undefined {
     const names = partitions.flatMap((partition) => {
       const [all, isRemoved] = [this.#ledger.all(partition), this.#removal(partition)];
       return all
-        .filter((record) => !this.#positions.has(recordName(record)) && this.#isOwed(record))
+        .filter((record) => !this.has(record) && this.#isOwed(record))
         .filter((record) => !isRemoved(record) || this.#needsGap(record, all))
         .map(recordName);
     });
@@ -125,11 +144,17 @@ export class Deliveries {
 
   /** Returns a test of whether any replica has trimmed or purged a record by now. */
   #removal(partition: string): (record: LedgerRecord) => boolean {
+    const { trim, purge } = this.#watermarks(partition);
+    return ({ version, isTombstone }) => version.counter <= Math.max(trim, isTombstone ? purge : 0);
+  }
+
+  #watermarks(partition: string): Record<TailGap['cause'], number> {
     const disks = this.#cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
     const floors = disks.map(({ contents }) => contents.catalog.get(partition)?.floor ?? 0);
-    const trimmedTo = Math.max(...floors, ...disks.map(({ flushed }) => flushed.trimmedTo(partition)));
-    const purgedTo = Math.max(...disks.map(({ flushed }) => flushed.purgedTo(partition)));
-    return ({ version, isTombstone }) => version.counter <= Math.max(trimmedTo, isTombstone ? purgedTo : 0);
+    return {
+      trim: Math.max(...floors, ...disks.map(({ flushed }) => flushed.trimmedTo(partition))),
+      purge: Math.max(...disks.map(({ flushed }) => flushed.purgedTo(partition))),
+    };
   }
 
   #note(event: string, text: string): void {

@@ -20,6 +20,7 @@ import {
   wrongClocks,
 } from './needs.ts';
 import { PROGRESS_MUTATIONS } from './progress-mutations.ts';
+import { READER_MUTATIONS } from './reader-mutations.ts';
 import { REGRESSION_MUTATIONS } from './regression-mutations.ts';
 import { SCAN_MUTATIONS } from './scan-mutations.ts';
 import { SERIAL_MUTATIONS } from './serial-mutations.ts';
@@ -552,13 +553,6 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I23'],
   },
   {
-    name: 'hold-without-proof',
-    breaks: 'retention asks the replica of the consumer, although that may lack records',
-    change: { condition: 'false' },
-    simulation: 'consumers',
-    invariants: ['I21'],
-  },
-  {
     name: 'listing-skips-unshared-tombstones',
     breaks: 'a listing skips a tombstone that only one replica has, without repairing the others',
     change: { condition: 'false' },
@@ -570,84 +564,6 @@ export const MUTATIONS: readonly Mutation[] = [
     breaks: 'a page of keys covers keys that a replica has not scanned yet',
     change: { value: '[]' },
     script: 'a page of keys ends where the shortest scan of a replica ends',
-    invariants: ['I21'],
-  },
-  {
-    name: 'commit-before-handler',
-    breaks: 'a consumer that stops commits the batch that it has not handled',
-    change: { statement: 'this.#reach(cursor); $&' },
-    script: 'a batch that a stopping consumer has not handled goes to the next process',
-    invariants: ['I21'],
-  },
-  {
-    name: 'batch-ends-at-arrival',
-    breaks: "a consumer's batch in a serial partition ends where that of its tail does",
-    change: { condition: 'isBeyond' },
-    simulation: 'serial',
-    invariants: ['I38'],
-  },
-  {
-    name: 'tail-starts-at-first-read',
-    breaks: 'a tail starts when it is first read',
-    change: { value: 'timeMs' },
-    simulation: 'serial',
-    invariants: ['I42'],
-    needs: ({ clockSkewMs }) => clockSkewMs === 0,
-  },
-  {
-    name: 'delivered-runs-ignored',
-    breaks: 'a consumer repeats its backlog at another replica',
-    change: { condition: 'false' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'concurrency-ignored',
-    breaks: 'a worker runs all partitions at once',
-    change: { condition: 'false' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'lease-without-vote',
-    breaks: 'a coordinator grants a lease without the votes of a majority',
-    change: { value: 'true' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'renewal-elsewhere-ignored',
-    breaks: 'a coordinator replaces an owner that renews its lease at another',
-    change: { condition: 'false' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'no-sweep',
-    breaks: 'a partition without lag never gets a turn',
-    change: { value: '[]' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'attempts-forgotten',
-    breaks: 'each turn counts failed attempts from zero',
-    change: { condition: 'true' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'standby-in-slot',
-    breaks: 'a worker waits for a lease in one of its slots',
-    change: { value: 'this.#lease.acquire(ended.signal)' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'purge-ignores-consumer',
-    breaks: 'tombstones are purged before the consumer has handled them',
-    change: { value: 'Promise.resolve(to)' },
-    simulation: 'consumers',
     invariants: ['I21'],
   },
   {
@@ -770,34 +686,6 @@ export const MUTATIONS: readonly Mutation[] = [
     change: { condition: 'false' },
     invariants: ['I13'],
     simulation: 'rollbacks',
-  },
-  {
-    name: 'cursor-of-replaced-store',
-    breaks: 'a tail resumes on a replaced store with the cursor of the old one',
-    change: { condition: 'true' },
-    script: 'a tail that resumes on a replaced store skips nothing',
-    invariants: ['I14'],
-  },
-  {
-    name: 'tail-stays-on-cut-off-replica',
-    breaks: 'a tail stays with a replica that responds but gets no writes',
-    change: { condition: 'false' },
-    script: 'a tail leaves a replica that is cut off from the others',
-    invariants: ['I14', 'I16'],
-  },
-  {
-    name: 'tail-place-without-proof',
-    breaks: "a tail's place at another replica moves past records that it has not delivered",
-    change: { condition: 'true' },
-    script: 'a tail delivers the record that its replica has missed',
-    invariants: ['I14', 'I16'],
-  },
-  {
-    name: 'tail-stays-on-silent-replica',
-    breaks: 'a tail stays with a replica that does not respond',
-    change: { find: 'onFailure(error);', replace: ';' },
-    script: 'a tail leaves a replica that does not respond',
-    invariants: ['I14', 'I16'],
   },
   {
     name: 'append-order-not-checked',
@@ -974,6 +862,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...ERASURE_MUTATIONS,
   ...PROGRESS_MUTATIONS,
   ...VERIFICATION_MUTATIONS,
+  ...READER_MUTATIONS,
   ...REGRESSION_MUTATIONS,
   ...SCAN_MUTATIONS,
   ...SERIAL_MUTATIONS,

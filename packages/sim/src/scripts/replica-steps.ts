@@ -1,5 +1,15 @@
 /** Steps that scripts share, to make replicas differ and to keep them so. */
-import { decodePacked, draftOf, encodeDrafts, formatVersion, MendlogError } from '@mendlog/core';
+import {
+  decodePacked,
+  draftOf,
+  encodeDrafts,
+  encodeFrame,
+  formatVersion,
+  MendlogError,
+  ORIGIN_LOWEST,
+  packItems,
+} from '@mendlog/core';
+import type { StoredRecord } from '../cluster/disk.ts';
 import type { Operation } from '../history/history-line.ts';
 import type { World } from '../world/world.ts';
 import { type CallName, NO_HEALING, PARTITION, required, ScriptedCluster } from './scripted-cluster.ts';
@@ -61,5 +71,24 @@ export function delay(s: ScriptedCluster, ids: string, call: CallName): () => vo
 
 /** Makes a node refuse all records that are sent to it: writes, hints and repairs. Returns a function that ends it. */
 export function refuseRecords(s: ScriptedCluster, id: string): () => void {
-  return s.refuse(id, 'peer.store', 'peer.propose', 'peer.replay', 'peer.fill');
+  return s.refuse(id, 'peer.store', 'peer.propose', 'peer.offer', 'peer.replay', 'peer.fill');
+}
+
+/** Stores a record with a chosen counter on some nodes, as a write at ONE or an import can. */
+export async function plant(
+  s: ScriptedCluster,
+  ids: string,
+  counter: number,
+  partition = PARTITION,
+): Promise<StoredRecord> {
+  const version = { counter, origin: ORIGIN_LOWEST };
+  const frame = encodeFrame({
+    version,
+    timeMs: Math.floor(s.world.trueMs),
+    value: Buffer.from(`planted ${counter}`),
+  });
+  await Promise.all(
+    [...ids].map((id) => s.node(id).storage.store.apply([packItems(partition, [frame])], [])),
+  );
+  return { partition, version };
 }

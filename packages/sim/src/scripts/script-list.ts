@@ -6,6 +6,7 @@ import type { World } from '../world/world.ts';
 import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.ts';
 import { APPEND_SCRIPTS } from './append-scripts.ts';
 import { CATALOG_SCRIPTS } from './catalog-scripts.ts';
+import { CONSUMER_SCRIPTS } from './consumer-scripts.ts';
 import { HINT_SCRIPTS } from './hint-scripts.ts';
 import { HISTORY_SCRIPTS } from './history-scripts.ts';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.ts';
@@ -42,6 +43,7 @@ export const SCRIPTS: Scripts = {
   ...ANTI_ENTROPY_SCRIPTS,
   ...PURGE_SCRIPTS,
   ...TAIL_SCRIPTS,
+  ...CONSUMER_SCRIPTS,
   ...TOKEN_SCRIPTS,
   ...REGRESSION_SCRIPTS,
 };

@@ -10,9 +10,9 @@ import { Deliveries } from '../invariants/deliveries.ts';
 import type { LedgerRecord } from '../invariants/record-ledger.ts';
 import type { Random } from '../world/random.ts';
 import { patternsOf, readerClients } from './reader-client.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import type { ReaderWorkload, WorkloadContext } from './workload.ts';
 
-export interface TailPlan {
+interface TailPlan {
   /** Undefined for a tail of all the run's partitions, by patterns. */
   readonly partition?: string | undefined;
   readonly consistency?: 'ONE';
@@ -21,7 +21,7 @@ export interface TailPlan {
 /** How fast two clocks of a run drift apart. */
 const DRIFT_RATE_MAX = 1 / 400;
 
-export class TailWorkload implements Workload {
+export class TailWorkload implements ReaderWorkload {
   readonly #context: WorkloadContext;
   readonly #plan: TailPlan;
   readonly #name: string;
@@ -52,19 +52,27 @@ export class TailWorkload implements Workload {
   }
 
   async read(): Promise<boolean> {
-    const { world } = this.#context.cluster;
-    if (!(await world.eventually('I14', () => this.missing()))) return true;
+    if (!(await this.check('I14'))) return true;
     const deliveries = this.#deliveries as Deliveries;
-    deliveries.checkOrder(this.#partitions);
     const [{ isWanted }, isAfterCall] = [deliveries, this.#isAfterCall];
     if (isAfterCall === undefined) return true;
     deliveries.isWanted = (record) => isWanted(record) || isAfterCall(record);
-    await world.eventually('I42', () => this.missing());
+    await this.check('I42');
     return true;
   }
 
+  async check(invariant: string, timeoutMs?: number): Promise<boolean> {
+    const isComplete = await this.#context.cluster.world.eventually(
+      invariant,
+      () => this.#missing(),
+      timeoutMs,
+    );
+    this.#deliveries?.checkOrder(this.#partitions);
+    return isComplete;
+  }
+
   /** Describes the records that the tail has yet to deliver. Restarts the tail if it has ended. */
-  async missing(): Promise<string | undefined> {
+  async #missing(): Promise<string | undefined> {
     if (this.#running === undefined) await this.#restart();
     return this.#deliveries === undefined
       ? `a ${this.#name} has not begun`

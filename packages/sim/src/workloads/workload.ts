@@ -20,3 +20,8 @@ export interface Workload {
   epilogue?(): Promise<void>;
   close(): Promise<void>;
 }
+
+export interface ReaderWorkload extends Workload {
+  /** Checks that the reader gets all that it is owed in time, which `invariant` promises, and then the order (I44). */
+  check(invariant: string, timeoutMs?: number): Promise<boolean>;
+}

@@ -142,6 +142,7 @@ class PatternTail {
   #cursor(): Cursor {
     const [oldest] = this.#due.values();
     const pending = [...this.#reading.values(), ...(oldest ? [oldest] : [])].map(({ sinceMs }) => sinceMs);
+    // @mutation pattern-cursor-passes-unread
     return atTime(Math.floor(Math.max(this.#startMs, Math.min(this.#knownMs, ...pending))));
   }
 }

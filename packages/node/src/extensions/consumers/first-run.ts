@@ -25,6 +25,7 @@ interface FirstRun {
 /** The position of a partition that is newer than the consumer. */
 export function newPosition(from: TakeRequest['from'], principal: string | undefined): Progress {
   const sinceMs = typeof from === 'number' ? from : undefined;
+  // @mutation new-partition-starts-at-trim
   return { generation: PATTERN_GENERATION, position: 0, startsAfter: 0, sinceMs, principal };
 }
 

@@ -130,6 +130,7 @@ export async function commitTurns(
     const isHeld = hold !== undefined && partitions?.has(hold) === true && !hold.isRevoked;
     const principal = found.principal ?? caller.callerPrincipal;
     // Accept a former owner's commit too, or two processes with slow handlers would repeat one batch for ever.
+    // @mutation state-of-the-commit
     if (cursor !== undefined && (isHeld || isAhead(cursor, found)))
       writes.push([id, { ...found, ...committed(cursor), state, principal }]);
     return isHeld || partitions === undefined;

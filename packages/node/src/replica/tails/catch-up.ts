@@ -99,18 +99,25 @@ export class CatchUp {
   }
 
   async #pull(watch: WatchedPartition, owed: Owed): Promise<void> {
-    const { peers, antiEntropy } = this.#parts;
+    const { runtime, peers, antiEntropy } = this.#parts;
+    const setBehind = (isBehind: boolean): void =>
+      this.#rounds.change(watch, () => {
+        watch.isBehind = isBehind;
+      });
     for (const [node, answer] of watch.differing.sort(([, a], [, b]) => a.records - b.records)) {
       if (watch.levelRound >= owed.round || !peers.isAlive(node)) continue;
-      this.#rounds.change(watch, () => {
-        watch.isBehind = answer.records > watch.own.records + BEHIND_RECORDS;
-      });
+      setBehind(answer.records > watch.own.records + BEHIND_RECORDS);
+      // A pull can wait for a hung disk, the rate limit or another sender's reservation.
+      // @mutation readers-wait-for-any-pull
+      const slow = runtime.setTimeout(() => setBehind(true), STALL_MS);
       try {
         // @mutation levels-without-pulling
         if (!(await antiEntropy.pullNow(watch.partition, node))) continue;
         this.#rounds.change(watch, () => watch.levelWith(node, answer, false));
       } catch (thrown) {
         watch.error = toMendlogError(thrown);
+      } finally {
+        runtime.clearTimeout(slow);
       }
     }
   }

@@ -101,6 +101,7 @@ export class ChangeFeed {
         yield { changes: this.#changesOf(names.filter((name) => this.#hasRecordsSince(name, sinceMs))) };
         await runtime.nextIteration();
       }
+      // @mutation listed-before-listening
       while (signal?.aborted !== true) {
         const chunks = [...chunksOf([...changed], LIMITS.rangesMax)];
         changed.clear();

@@ -194,10 +194,12 @@ class Reader implements Disposable {
     const { store } = this.#parts;
     const { partition } = this.#request;
     const [own, end] = [this.#cursor.places[0] as Place, placeAt(this.#watch.end)];
+    // @mutation late-records-skipped
     if (comparePlaces(own, end) < 0 && this.#cursor.counter > 0 && !this.#isLateFree(own)) {
       const late = readLate(store, partition, { ...own, storeId: this.#storeId }, versionOf(this.#cursor));
       if (this.#needsRepair(late.corrupt)) return [...late.corrupt];
       if (late.frames.length + late.corrupt.length > 0 || !late.atEnd) {
+        // @mutation places-taken-early
         this.#moveTo(placeAt(late.end));
         if (late.frames.length + late.corrupt.length === 0) return undefined;
         const packed = encodeItems('tail', late.frames);
@@ -238,6 +240,7 @@ class Reader implements Disposable {
         : watch.placesAt(version.counter);
     const timeMs = Math.max(before.timeMs ?? 0, this.#readers.leveller.settledMs(watch));
     this.#cursor = { ...version, places: [own, ...others], timeMs, trimmedTo, purgedTo };
+    // @mutation trim-is-no-gap
     const missed = gaps.filter(({ from, to }) => from <= to);
     const { packed, records } = page ?? NO_RECORDS;
     return { packed, records, ...(missed.length > 0 && { gaps: missed }), ...lostAmong(page?.corrupt ?? []) };
@@ -313,7 +316,7 @@ class Reader implements Disposable {
     if (this.#parts.store.storeId !== this.#storeId)
       throw new MendlogError('FENCED', 'the store was replaced');
     if (!this.#isOrdered) return;
-    // @mutation tail-stays-on-cut-off-replica
+    // @mutation tail-stays-on-stalled-replica
     if (stall !== undefined) throw stall;
     if (!isMajorityAlive(peers, [peers.self, ...others]))
       throw new MendlogError(

@@ -36,11 +36,11 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   expect(hintsDropped).toBeGreaterThan(0);
   expect(hintsReplayed).toBeGreaterThan(0);
   expect(hintsStored).toBe(hintsDropped + hintsReplayed);
-  expect(missingBeforeRepair).toBeGreaterThan(0);
+  expect(missingBeforeRepair, stdout).toBeGreaterThan(0);
   // A write in flight at the kill may have been flushed and still have a hint. One that the killed node
   // coordinated may have been flushed only by the other two, leaving no hint, acknowledged or not.
   expect(missingBeforeRepair).toBeLessThanOrEqual(hintsDropped + OUTSTANDING);
-  expect(repairedByAntiEntropy).toBeGreaterThanOrEqual(missingBeforeRepair);
+  expect(repairedByAntiEntropy, stdout).toBeGreaterThanOrEqual(missingBeforeRepair);
 
   expect(Object.keys(account.roots)).toEqual(['node1', 'node2', 'node3']);
   expect(Object.keys(account.roots)).toContain(account.killedNode);

@@ -233,6 +233,10 @@ test('cluster: a preview reports the records missing on each replica without tra
   ]);
   expect(await cluster.roots()).toEqual(before);
   expect(new Set(before).size).toBe(3);
+  await cluster.stop('n1');
+  await expect
+    .poll(() => cluster.node('n2').service.preview('orders'))
+    .toMatchObject({ pairs: [{ peer: 'n3' }], unreachable: ['n1'] });
 });
 
 test('cluster: anti-entropy copies records from one replica to all, even when origins share counters', async () => {

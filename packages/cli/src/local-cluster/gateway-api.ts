@@ -49,7 +49,7 @@ export class GatewayApi {
 
   async waitUntilHintsAreReplayed(onProgress: (left: number) => void): Promise<HintStats> {
     return await this.#until('the hints to be replayed', async () => {
-      const stats = await this.hintStats();
+      const stats = await this.#fromAll<HintStats>('/api/hints/stats');
       onProgress(stats.pending);
       return stats.pending === 0 ? stats : undefined;
     });
@@ -71,7 +71,7 @@ export class GatewayApi {
 
   /** Per partition, the largest number of records that this node is missing relative to any one peer. */
   async missingByPartition(nodeId: string): Promise<Map<string, number>> {
-    const { pairs } = await this.#request<Preview>('GET', '/api/coordinator/preview');
+    const { pairs } = await this.#fromAll<Preview>('/api/coordinator/preview');
     const worst = new Map<string, number>();
     for (const pair of pairs) {
       if (pair.peer === nodeId)
@@ -102,7 +102,7 @@ export class GatewayApi {
 
   async #endedJobs(least: number, onProgress: (left: number) => void): Promise<Job[]> {
     return await this.#until('the jobs to end', async () => {
-      const { jobs } = await this.#request<Jobs>('GET', '/api/coordinator/jobs?limit=1000');
+      const { jobs } = await this.#fromAll<Jobs>('/api/coordinator/jobs?limit=1000');
       const own = jobs.filter((job) => job.createdAt >= this.#since);
       const ended = own.filter((job) => job.finishedAt !== null);
       onProgress(own.length - ended.length);
@@ -126,6 +126,14 @@ export class GatewayApi {
 
   async #request<Body extends object>(method: string, path: string, body?: unknown): Promise<Body> {
     return await restCall<Body>(`${this.#url}${path}`, { method, body, signal: this.#signal });
+  }
+
+  /** Repeats a request until every node has contributed. On a busy machine, one may be taken for down for a moment. */
+  async #fromAll<Body extends Pick<Preview, 'unreachable'>>(path: string): Promise<Body> {
+    return await this.#until('all nodes to respond', async () => {
+      const body = await this.#request<Body>('GET', path);
+      return body.unreachable === undefined && body;
+    });
   }
 
   async #expectDiskSpace(awaited: string): Promise<void> {

@@ -93,9 +93,12 @@ export class Verifier {
 
   /**
    * Counts, for each partition and responding peer, the records that only this node holds and those that only the peer
-   * holds.
+   * holds. Names the peers that are down.
    */
-  async pairs(partitionId: string | undefined, caller: Caller): Promise<MissingRecords[]> {
+  async preview(
+    partitionId: string | undefined,
+    caller: Caller,
+  ): Promise<{ pairs: MissingRecords[]; unreachable?: string[] }> {
     const { peers, placement } = this.#parts;
     const node = peers.self;
     const readers = new ReplicaReaders(this.#parts, caller);
@@ -113,7 +116,7 @@ export class Verifier {
         });
     const [silent] = [...readers.failed].find(([, problem]) => problem === 'unresponsive') ?? [];
     if (silent !== undefined) throw new MendlogError('READ_TIMEOUT', `${silent} did not respond in time`);
-    return pairs;
+    return { pairs, ...(readers.failed.size > 0 && { unreachable: [...readers.failed.keys()].sort() }) };
   }
 
   async #verify(

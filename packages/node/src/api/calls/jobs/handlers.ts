@@ -16,7 +16,7 @@ export function jobsOnNode({ antiEntropy, repairPause, verifier }: Replica): Han
     trigger: async ({ partitionId, ...options }, caller) => ({
       jobIds: await antiEntropy.trigger(partitionId ?? (await verifier.partitions(caller)), options),
     }),
-    preview: async ({ partitionId }, caller) => ({ pairs: await verifier.pairs(partitionId, caller) }),
+    preview: ({ partitionId }, caller) => verifier.preview(partitionId, caller),
     async cancel({ jobId }) {
       await antiEntropy.control.cancel(jobId);
       return { cancelled: jobId };
@@ -38,8 +38,10 @@ export function jobsOnGateway(nodes: Nodes, all: Handlers<typeof jobs>): LocalHa
     },
 
     async preview(input) {
-      const { responses } = await nodes.callAll((call) => call.antiEntropy.preview.query(input));
-      return { pairs: responses.flatMap(({ pairs }) => pairs) };
+      const asked = await nodes.callAll((call) => call.antiEntropy.preview.query(input));
+      const down = new Set([asked, ...asked.responses].flatMap(({ unreachable = [] }) => unreachable));
+      const pairs = asked.responses.flatMap(({ pairs }) => pairs);
+      return { pairs, ...(down.size > 0 && { unreachable: [...down].sort() }) };
     },
 
     cancel: all.cancel,

@@ -70,6 +70,7 @@ const PreviewShape = z.object({
       missingOnPeer: z.int(),
     }),
   ),
+  unreachable: Unreachable,
 });
 export type Preview = z.infer<typeof PreviewShape>;
 

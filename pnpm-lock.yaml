@@ -366,6 +366,9 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
+      rolldown:
+        specifier: 1.6.0
+        version: 1.6.0
       zod:
         specifier: 4.7.4
         version: 4.7.4

@@ -93,11 +93,11 @@ function checkExamples(project, mendlog) {
   const { dependencies, devDependencies } = manifestOf('examples');
   const { mendlog: _, ...libraries } = { ...dependencies, ...devDependencies };
   install(...Object.entries(libraries).map((entry) => entry.join('@')));
-  const [programs, service] = ['src', 'audit-service/src'].map((sources) => {
+  const [programs, ...services] = ['src', 'audit-service/src', 'job-service/src'].map((sources) => {
     fs.cpSync(path.join(root, 'examples', sources), path.join(project, sources), { recursive: true });
     return fs.readdirSync(path.join(project, sources)).map((name) => `${sources}/${name}`);
   });
-  compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [...programs, ...service]);
+  compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [...programs, ...services.flat()]);
   // With `declaration`, which `tsc --init` turns on, an exported value's type must have a public name.
   fs.writeFileSync(
     path.join(project, 'exported.ts'),

@@ -258,6 +258,7 @@ const commands = {
   'load-test': (args) => mendlog(['load-test', ...args]),
   'integration-test': (args) => mendlog(['integration-test', ...args]),
   'audit-service': (args) => inProcess('examples/audit-service/src/start.ts', args),
+  'job-service': (args) => inProcess('examples/job-service/src/start.ts', args),
   bench: (args) => inProcess('bench/src/main.ts', args),
   chaos: (args) => inProcess('packages/chaos/src/main.ts', args),
   sim: (args) => inProcess('packages/sim/src/main.ts', args),

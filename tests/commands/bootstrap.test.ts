@@ -68,7 +68,7 @@ describe('bootstrap', () => {
     });
     expect(status).toBe(1);
     expect(stderr).toBe(
-      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, bench, chaos, sim, test, check, build, docs, notices, pack, release:pack, prepare, format.\n',
+      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, job-service, bench, chaos, sim, test, check, build, docs, notices, pack, release:pack, prepare, format.\n',
     );
   });
 });

@@ -23,6 +23,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
   bench: { args: () => ['load', '--seconds', '600'] },
   chaos: { args: () => ['--seconds', '600'] },
   'audit-service': { args: () => [] },
+  'job-service': { args: () => [] },
 };
 
 /** The parent of each process that has not ended. */

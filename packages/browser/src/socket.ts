@@ -34,8 +34,12 @@ interface Waiting {
 
 /** How long the first call waits for the WebSocket before it falls back to HTTP. */
 const OPEN_MS = 3000;
-/** How long to use HTTP after a WebSocket fails to open. */
-const HTTP_MS = 30_000;
+/**
+ * How long to use HTTP after a WebSocket fails to open, at least. Its node may only have been down, and an event stream
+ * costs a node far more. The time doubles with each failure.
+ */
+const HTTP_MS = 15_000;
+const HTTP_MS_MAX = 120_000;
 
 export class SocketCaller {
   readonly #options: SocketCallerOptions;
@@ -45,6 +49,7 @@ export class SocketCaller {
   readonly #closed = new AbortController();
   #socket: Promise<WebSocket | undefined> | undefined;
   #httpUntilMs = 0;
+  #httpMs = HTTP_MS;
   #nextId = 1;
 
   constructor(options: SocketCallerOptions) {
@@ -86,13 +91,13 @@ export class SocketCaller {
       this.#expectOpen();
       throw thrown;
     } finally {
-      stopped.release();
+      stopped.stop();
     }
   }
 
   /**
-   * Yields a subscription's events until the signal aborts or the client closes. If it ends otherwise, throws a
-   * MendlogError.
+   * Yields a subscription's events until the signal aborts, the client closes, or it is time to try a WebSocket again.
+   * If it ends otherwise, throws a MendlogError.
    */
   async *subscribe(
     path: string,
@@ -102,6 +107,8 @@ export class SocketCaller {
     this.#expectOpen();
     const socket = await this.#open();
     const stopped = this.#untilClosed(signal);
+    const isFallback = socket === undefined && this.#httpUntilMs > 0;
+    const timer = isFallback ? setTimeout(stopped.stop, this.#httpUntilMs - Date.now()) : undefined;
     try {
       if (stopped.signal.aborted) return;
       const address = `${this.#base}/trpc/${path}?input=${encodeURIComponent(JSON.stringify(input))}`;
@@ -109,7 +116,8 @@ export class SocketCaller {
         ? eventsAt(address, this.#authorization(), stopped.signal)
         : this.#subscriptions.events(socket, { id: this.#nextId++, params: { path, input } }, stopped.signal);
     } finally {
-      stopped.release();
+      clearTimeout(timer);
+      stopped.stop();
     }
   }
 
@@ -118,19 +126,14 @@ export class SocketCaller {
     void this.#socket?.then((socket) => socket?.close());
   }
 
-  /** A signal that aborts with the given one, or when the client closes. Release it after use. */
-  #untilClosed(signal: AbortSignal | undefined): { readonly signal: AbortSignal; release(): void } {
+  /** A signal that aborts with the given one, or when the client closes. Stop it after use. */
+  #untilClosed(signal: AbortSignal | undefined): { readonly signal: AbortSignal; stop(): void } {
     const stopped = new AbortController();
     const stop = () => stopped.abort();
     const sources = [signal, this.#closed.signal];
-    for (const source of sources) source?.addEventListener('abort', stop);
+    for (const source of sources) source?.addEventListener('abort', stop, { signal: stopped.signal });
     if (sources.some((source) => source?.aborted)) stop();
-    return {
-      signal: stopped.signal,
-      release() {
-        for (const source of sources) source?.removeEventListener('abort', stop);
-      },
-    };
+    return { signal: stopped.signal, stop };
   }
 
   #expectOpen(): void {
@@ -153,6 +156,7 @@ export class SocketCaller {
       let hasOpened = false;
       socket.onopen = () => {
         hasOpened = true;
+        this.#httpMs = HTTP_MS;
         clearTimeout(timer);
         if (token !== undefined)
           socket.send(
@@ -169,7 +173,10 @@ export class SocketCaller {
         clearTimeout(timer);
         this.#socket = undefined;
         // If the socket had opened, the next call simply reconnects.
-        if (!hasOpened) this.#httpUntilMs = Date.now() + HTTP_MS;
+        if (!hasOpened) {
+          this.#httpUntilMs = Date.now() + this.#httpMs * (1 + Math.random());
+          this.#httpMs = Math.min(2 * this.#httpMs, HTTP_MS_MAX);
+        }
         this.#rejectPending();
         resolve(undefined);
       };

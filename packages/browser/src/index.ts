@@ -29,13 +29,7 @@ import { pause } from './pause.ts';
 import { type BrowserRecord, readOr, rewritable, textOf, typedRecordOf } from './record.ts';
 import { type BrowserSearch, searchOver } from './search.ts';
 import { SocketCaller } from './socket.ts';
-import {
-  type TailedRecord,
-  type TailOptions,
-  type TailPatternOptions,
-  tailOfPartition,
-  tailOfPatterns,
-} from './tail.ts';
+import { type TailedRecord, type TailOptions, type TailPatternOptions, tailedRecords } from './tail.ts';
 
 export { type ErrorCode, MendlogError, type Schema, type SchemaWithInput } from '@mendlog/core';
 export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/extensions';
@@ -150,23 +144,13 @@ interface ClientParts {
 export class BrowserPartition<T = unknown, Input = T> {
   readonly name: string;
   readonly #schema: Schema<T> | undefined;
-  readonly #caller: SocketCaller;
-  readonly #modifier: KeyModifier;
-  readonly #order: KeyOrder;
-  readonly #appends: AppendOrder;
+  readonly #client: ClientParts;
 
   /** @internal */
-  constructor(
-    name: string,
-    { caller, modifier, order, appends }: ClientParts,
-    schema: Schema<T> | undefined,
-  ) {
-    this.#schema = schema;
+  constructor(name: string, client: ClientParts, schema: Schema<T> | undefined) {
     this.name = name;
-    this.#caller = caller;
-    this.#modifier = modifier;
-    this.#order = order;
-    this.#appends = appends;
+    this.#client = client;
+    this.#schema = schema;
   }
 
   /** Appends a record. A false condition gives CONFLICT. */
@@ -176,7 +160,7 @@ export class BrowserPartition<T = unknown, Input = T> {
       const { idempotencyKey, signal } = options;
       const ifHead = expectedHeadOf(this.name, options);
       const input = { message: textOf(value, this.#schema), idempotencyKey, ifHead };
-      return this.#appends.run(this.name, idempotencyKey !== undefined, () =>
+      return this.#client.appends.run(this.name, idempotencyKey !== undefined, () =>
         this.#write('append', input, signal),
       );
     });
@@ -225,7 +209,7 @@ export class BrowserPartition<T = unknown, Input = T> {
       checkNames('modify', options, OPTION_NAMES.none);
       expectSerialPartition(this.name, 'modify');
     });
-    return await this.#modifier.run(`${this.name}/${key}`, async (withKey) => {
+    return await this.#client.modifier.run(`${this.name}/${key}`, async (withKey) => {
       const record = await this.#find('get', { key, consistency: 'QUORUM' });
       const value = modifiedValue(await change(record && rewritable(record, this.name, this.#schema)));
       const condition = record === undefined ? { ifAbsent: true } : { ifVersion: record.version };
@@ -316,7 +300,7 @@ export class BrowserPartition<T = unknown, Input = T> {
    * automatically, and skips records that it has recently yielded. Throws OVERLOADED if the node has too many tails.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
-    return tailOfPartition(this.#caller, this.name, this.#schema, options);
+    return tailedRecords(this.#client.caller, this.name, options, this.#schema);
   }
 
   async #call<Name extends keyof Calls>(
@@ -326,7 +310,7 @@ export class BrowserPartition<T = unknown, Input = T> {
     signal?: AbortSignal,
   ): Promise<Output<Name>> {
     const call = { kind, path: `records.${name}`, input: { partitionId: this.name, ...input } };
-    return (await this.#caller.call(call, signal)) as Output<Name>;
+    return (await this.#client.caller.call(call, signal)) as Output<Name>;
   }
 
   /** Adds the names of the call and the partition to an error. */
@@ -346,7 +330,7 @@ export class BrowserPartition<T = unknown, Input = T> {
     const keys = writes.flatMap((write) =>
       'put' in write ? write.put : 'delete' in write ? write.delete : [],
     );
-    const { id, versions, acks } = await this.#order.run(
+    const { id, versions, acks } = await this.#client.order.run(
       { partition: this.name, keys, records: writes.length, signal: options.signal },
       (bounds) => this.#call('mutation', 'writeAll', { ...input, bounds }, options.signal),
     );
@@ -361,7 +345,7 @@ export class BrowserPartition<T = unknown, Input = T> {
     checkNames(name, options, OPTION_NAMES.put);
     const { ifAbsent, ifVersion, signal } = options;
     const input = expectedOf(this.name, options) === undefined ? write : { ...write, ifAbsent, ifVersion };
-    return this.#order.run({ partition: this.name, keys: [write.key], records: 1, signal }, (bounds) =>
+    return this.#client.order.run({ partition: this.name, keys: [write.key], records: 1, signal }, (bounds) =>
       this.#write(name, { ...input, bounds }, signal),
     );
   }
@@ -441,7 +425,7 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
       if (options.schema !== undefined) checkSchema(options.schema);
       return new BrowserPartition(name, parts, options.schema);
     },
-    tail: (partitions, options = {}) => tailOfPatterns(caller, [partitions].flat(), options),
+    tail: (partitions, options = {}) => tailedRecords(caller, [partitions].flat(), options),
     close: () => caller.close(),
   };
 }

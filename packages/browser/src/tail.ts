@@ -85,39 +85,17 @@ const REMEMBERED_MAX = 20_000;
 /** How a server of the previous release, ff76e69, refuses a cursor or patterns. The tail waits for its upgrade. */
 const PREVIOUS_RELEASE = /expected (start, end, now, or a time|string, received array)/;
 
-export async function* tailOfPartition<T>(
-  caller: SocketCaller,
-  name: string,
-  schema: Schema<T> | undefined,
-  options: TailOptions,
-): AsyncGenerator<TailedRecord<T>, void, undefined> {
-  checkNames('tail', options, PARTITION_NAMES);
-  yield* tailedRecords(caller, name, { ...options, schema });
-}
-
-export async function* tailOfPatterns<T>(
-  caller: SocketCaller,
-  patterns: readonly string[],
-  options: TailPatternOptions<T>,
-): AsyncGenerator<TailedRecord<T>, void, undefined> {
-  checkNames('tail', options, PATTERN_NAMES);
-  if (options.schema !== undefined) checkSchema(options.schema);
-  yield* tailedRecords(caller, patterns, options);
-}
-
-async function* tailedRecords<T>(
+/** Follows a partition with its schema, or a list of patterns. */
+export async function* tailedRecords<T>(
   caller: SocketCaller,
   partitionId: string | readonly string[],
   options: TailOptions & TailPatternOptions<T>,
+  schema: Schema<T> | undefined = options.schema,
 ): AsyncGenerator<TailedRecord<T>, void, undefined> {
+  checkNames('tail', options, typeof partitionId === 'string' ? PARTITION_NAMES : PATTERN_NAMES);
+  if (schema !== undefined) checkSchema(schema);
   let reachedTo = 0;
-  const {
-    signal,
-    schema,
-    onUnreadable,
-    onGap = (gap) => refuseGap(gap, reachedTo),
-    onLost = refuseLoss,
-  } = options;
+  const { signal, onUnreadable, onGap = (gap) => refuseGap(gap, reachedTo), onLost = refuseLoss } = options;
   let cursor = options.from instanceof Date ? options.from.toJSON() : (options.from ?? 'end');
   const yielded = new RecentVersions(REMEMBERED_MAX);
   for await (const event of tailEvents(caller, partitionId, options)) {

@@ -37,14 +37,14 @@ export function spreadViewers(
     const unasked = [...sockets.values()].filter(({ isIdleViewer }) => isIdleViewer);
     const kept = sockets.size - Math.floor(unasked.length / nodes);
     const perStep = Math.ceil(unasked.length / STEPS);
+    let quietSteps = 0;
     const step = (): void => {
       const asked = unasked.splice(0, Math.max(0, Math.min(perStep, sockets.size - kept)));
       for (const viewer of asked) if (viewer.isIdleViewer) viewer.askToReconnect();
       // Those that were asked last may still come back.
-      if (unasked.length === 0 || (asked.length === 0 && ++quietSteps > QUIET_STEPS)) task?.stop();
-      if (asked.length > 0) quietSteps = 0;
+      quietSteps = asked.length === 0 ? quietSteps + 1 : 0;
+      if (unasked.length === 0 || quietSteps > QUIET_STEPS) task?.stop();
     };
-    let quietSteps = 0;
     task?.stop();
     if (kept < sockets.size)
       task = tasksOf(runtime).every('viewer-spreading', STEP_MS, step).withoutBackoff().unref();

@@ -61,6 +61,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   'logs-partitions': ['count, ms'],
   floor: ['get with read repair, p99', 'append, p50', 'appends/s, 256 random bytes, 1,024 in flight'],
   takeover: ['none'],
+  viewers: ['page'],
   failover: ['killed', 'frozen', 'hung-disk | left out'],
   detection: ['appends'],
   logs: ['ingest, lines/s', 'disk, MB', 'top users', 'after a start'],

@@ -32,6 +32,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
   partition: ['p'],
   consume: ['p', 'c', handle],
   consumeEach: ['p', 'c', handle],
+  tail: ['p*'],
   query: ['p', '*'],
   search: ['p', '*'],
   erase: ['p', 'a'],
@@ -77,7 +78,7 @@ test('options: every method refuses an unknown one, and changes nothing', async 
   const page = browser.partition(log.name);
   const methods: [string, object][] = [
     ...[...methodsOf(client, log)].filter(([name]) => name !== 'close' && name !== 'flush'),
-    ...['partition', 'query', 'search'].map((name): [string, object] => [name, browser]),
+    ...['partition', 'query', 'search', 'tail'].map((name): [string, object] => [name, browser]),
     ...Object.getOwnPropertyNames(Object.getPrototypeOf(page))
       .filter((name) => name !== 'constructor' && name !== 'head')
       .map((name): [string, object] => [`log.${name}`, page]),
@@ -196,6 +197,8 @@ test('browser: a tail delivers deletes', async () => {
     version,
     id,
     uid: version,
+    partition: 'copied',
+    cursor: expect.any(String),
     timeMs: expect.any(Number),
     key: 'a',
     deleted: true,

@@ -1,16 +1,21 @@
 // Pages that tail: their cursors and schemas, how many a node serves, and how they spread over the nodes.
-import { connect, createServer } from 'node:net';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { createClient, type TailedRecord } from '@mendlog/browser';
 import { LIMITS } from '@mendlog/core';
-import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { createNode } from '@mendlog/node';
+import { startBalancer } from '@mendlog/test-support/balancer';
+import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 
+const previous = await loadRelease(PREVIOUS_RELEASE);
 const PATIENTLY = { timeout: 60_000 };
 
-function pageAt(url: string) {
-  const client = createClient({ url });
+function pageAt(url: string, token?: string) {
+  const client = createClient({ url, token });
   return Object.assign(client, { [Symbol.dispose]: client.close });
 }
 
@@ -35,8 +40,10 @@ function viewers(url: string, { pages = 1, tailsEach = 1 }) {
   return { served, errors, [Symbol.dispose]: () => void clients.map((client) => client.close()) };
 }
 
-async function tailsAt(url: string): Promise<number> {
-  const text = await (await fetch(`${url}/metrics`)).text();
+const portOf = (url: string) => Number(new URL(url).port);
+
+async function tailsAt(url: string, headers = {}): Promise<number> {
+  const text = await (await fetch(`${url}/metrics`, { headers })).text();
   return Number(/^mendlog_limit_used\{.*limit="tails".*\} (\d+)/m.exec(text)?.[1]);
 }
 
@@ -100,11 +107,18 @@ test('viewers: a schema checks what a page writes and reads, as in Node.js', asy
 
 test('viewers: a node serves more sockets than binary connections, and still takes a client (pages=1,100)', async () => {
   await using cluster = await BareCluster.start(1);
-  const pages = LIMITS.connectionsMax + 76;
-  using all = viewers(cluster.urlOf('n1'), { pages });
-  await expect.poll(() => tailsAt(cluster.urlOf('n1')), PATIENTLY).toBe(pages);
+  using stack = new DisposableStack();
+  const groups: { served: unknown[] }[] = [];
+  const served = () => groups.flatMap((group) => group.served).length;
+  await cluster.withClient((client) => client.partition('scores').append('0:0'));
+  // In groups, because the pages share the node's event loop, and would time out their own handshakes.
+  while (50 * groups.length <= LIMITS.connectionsMax + 50) {
+    groups.push(stack.use(viewers(cluster.urlOf('n1'), { pages: 50 })));
+    await expect.poll(served, PATIENTLY).toBe(50 * groups.length);
+  }
+  expect(await tailsAt(cluster.urlOf('n1'))).toBe(1100);
   await cluster.withClient((client) => client.partition('scores').append('1:0'));
-  await expect.poll(() => all.served.length, PATIENTLY).toBe(pages);
+  await expect.poll(served, PATIENTLY).toBe(2 * 1100);
 });
 
 test('viewers: a node that is nearly full warns, and a full one refuses at once (tailsMax=600)', async () => {
@@ -126,15 +140,9 @@ test('viewers: they spread again when a node returns behind a load balancer that
   await using cluster = await BareCluster.start();
   const urls = cluster.ids.map((id) => cluster.urlOf(id));
   await cluster.stop('n3');
-  let [turn, backends] = [0, 2];
-  const balancer = createServer((front) => {
-    const back = connect(Number(new URL(urls[turn++ % backends] ?? '').port), '127.0.0.1');
-    for (const socket of [front, back]) socket.on('error', () => [front, back].map((one) => one.destroy()));
-    front.pipe(back).pipe(front);
-  });
-  await using _closed = balancer;
-  await new Promise<void>((resolve) => balancer.listen(0, '127.0.0.1', resolve));
-  using all = viewers(`http://127.0.0.1:${Reflect.get(Object(balancer.address()), 'port')}`, { pages: 30 });
+  let backends = 2;
+  using balancer = await startBalancer(() => urls.slice(0, backends).map(portOf));
+  using all = viewers(balancer.url, { pages: 30 });
   await cluster.client('n1').partition('scores').append(1);
   await expect.poll(() => all.served.length, PATIENTLY).toBe(30);
   await cluster.start('n3');
@@ -143,4 +151,67 @@ test('viewers: they spread again when a node returns behind a load balancer that
   await cluster.client('n1').partition('scores').append(2);
   await expect.poll(() => all.served, PATIENTLY).toEqual([...Array(30).fill(1), ...Array(30).fill(2)]);
   expect(all.errors).toEqual([]);
+});
+
+test('viewers: a page whose node was down returns from an event stream to a WebSocket', async () => {
+  await using cluster = await BareCluster.start(1);
+  const scores = cluster.client('n1').partition('scores');
+  await scores.append(1);
+  const [opened, sockets] = [new Set<unknown>(), 'undici:websocket:open'];
+  const onOpen = (event: unknown) => void opened.add(event);
+  subscribe(sockets, onOpen);
+  using _unsubscribed = { [Symbol.dispose]: () => void unsubscribe(sockets, onOpen) };
+  const closedPort = await freeBasePort();
+  let connections = 0;
+  using balancer = await startBalancer(() => [
+    connections++ === 0 ? closedPort : portOf(cluster.urlOf('n1')),
+  ]);
+  using page = viewers(balancer.url, {});
+  await expect.poll(() => page.served, PATIENTLY).toEqual([1]);
+  expect(opened.size).toBe(0);
+  await expect.poll(() => opened.size, PATIENTLY).toBe(1);
+  await scores.append(2);
+  await expect.poll(() => page.served, PATIENTLY).toEqual([1, 2]);
+});
+
+test("viewers: a page's idle tails end when its token is revoked, and those of other tokens go on", async () => {
+  const secret = 'the secret of this test';
+  await using cluster = await BareCluster.start(1, { secret });
+  const owner = cluster.client('n1', { secret });
+  const [revoked, kept] = await Promise.all(
+    ['a', 'b'].map((name) => owner.createToken(name, { read: ['*'] })),
+  );
+  using page = pageAt(cluster.urlOf('n1'), revoked?.token);
+  using other = pageAt(cluster.urlOf('n1'), kept?.token);
+  const tails = [page.partition('scores').tail(), page.tail('sc*'), other.partition('scores').tail()];
+  const [one, pattern, third] = tails.map((tail) => take(tail, 1).catch((thrown) => thrown));
+  const headers = { authorization: `Bearer ${(await owner.createToken('c', { observe: true })).token}` };
+  await expect.poll(() => tailsAt(cluster.urlOf('n1'), headers), PATIENTLY).toBe(3);
+  await owner.revokeToken(revoked?.id ?? '');
+  expect([await one, await pattern]).toMatchObject([{ code: 'UNAUTHORIZED' }, { code: 'UNAUTHORIZED' }]);
+  await owner.partition('scores').append(1);
+  expect(await third).toMatchObject([{ value: 1 }]);
+});
+
+test('viewers: a page that moves between nodes of both releases during an upgrade misses nothing', async () => {
+  let create: Create = previous.createNode;
+  await using cluster = await BareCluster.start(3, {}, (options) => create(options));
+  create = createNode;
+  let serving = 'n1';
+  using balancer = await startBalancer(() => [portOf(cluster.urlOf(serving))]);
+  using page = viewers(balancer.url, {});
+  const written: number[] = [];
+  async function expectServedBy(id: string): Promise<void> {
+    serving = id;
+    balancer.dropAll();
+    await cluster.allSeen();
+    await cluster.withClient((client) => client.partition('scores').append(written.push(written.length + 1)));
+    await expect.poll(() => [page.errors, page.served], PATIENTLY).toEqual([[], written]);
+  }
+  await expectServedBy('n1');
+  for (const id of ['n1', 'n2']) {
+    await cluster.stop(id);
+    await cluster.start(id);
+  }
+  for (const id of ['n1', 'n3', 'n2']) await expectServedBy(id);
 });

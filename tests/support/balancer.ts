@@ -2,8 +2,14 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { listenLocally } from './listen.ts';
 
+interface Balancer extends Disposable {
+  readonly url: string;
+  /** Drops every open connection. */
+  dropAll(): void;
+}
+
 /** `portsOf` returns the loopback ports that are in service. A connection to one that is down is dropped. */
-export async function startBalancer(portsOf: () => readonly number[]): Promise<{ url: string } & Disposable> {
+export async function startBalancer(portsOf: () => readonly number[]): Promise<Balancer> {
   const open = new Set<Socket>();
   let turn = 0;
   const server = createServer((front) => {
@@ -13,11 +19,15 @@ export async function startBalancer(portsOf: () => readonly number[]): Promise<{
     open.add(front.on('close', () => open.delete(front)));
     front.pipe(back).pipe(front);
   });
+  const dropAll = (): void => {
+    for (const socket of open) socket.destroy(new Error('dropped'));
+  };
   return {
     url: await listenLocally(server),
+    dropAll,
     [Symbol.dispose]() {
       server.close();
-      for (const socket of open) socket.resetAndDestroy();
+      dropAll();
     },
   };
 }

@@ -235,3 +235,63 @@ test.each([true, false])('browser client: a page writes with conditions (WebSock
     head: 5,
   });
 });
+
+/** Runs in the page, before and after a reload. Each time, it reads two numbers of each kind of tail. */
+async function resume(prefix: string): Promise<unknown> {
+  type Create = typeof import('@mendlog/browser').createClient;
+  const createClient: Create = Reflect.get(window, 'createClient');
+  const client = createClient({ url: `${location.origin}/logs` });
+  const schema = {
+    parse(value: unknown): number {
+      if (typeof value !== 'number') throw new Error('not a number');
+      return value;
+    },
+  };
+  const numbers = client.partition(`${prefix}.numbers`, { schema });
+  const seen: Record<string, unknown[]> = {
+    cursor: [],
+    version: [],
+    unreadable: [],
+    trimmed: [],
+    pattern: [],
+  };
+  const onUnreadable = ({ code }: { code: string }) => void seen.unreadable?.push(code);
+  for (const kind of ['cursor', 'version'] as const) {
+    const from = sessionStorage.getItem(kind) ?? 'start';
+    const onTrimmed = (beginning: unknown) => void seen.trimmed?.push(beginning);
+    for await (const record of numbers.tail({ from, onUnreadable, onTrimmed })) {
+      sessionStorage.setItem(kind, record[kind]);
+      if (seen[kind]?.push(record.value) === 2) break;
+    }
+  }
+  const onBegin = () => void client.partition(`${prefix}.new`, { schema }).append(7);
+  for await (const { partition, value } of client.tail([`${prefix}.new*`], { schema, onBegin })) {
+    seen.pattern?.push(partition, value);
+    break;
+  }
+  client.close();
+  return seen;
+}
+
+test.each([true, false])(
+  'browser client: a page resumes after a reload, with schemas, patterns and a trim (WebSockets=%s)',
+  async (sockets) => {
+    hasSockets = sockets;
+    const prefix = `reloaded-${sockets}`;
+    await using writer = createNodeClient({ nodes: [node] });
+    const numbers = writer.partition(`${prefix}.numbers`);
+    await numbers.appendAll([1, 2, 3, 'four', 5, 6]);
+    await numbers.trim(1);
+    await using page = await browser.newPage();
+    const visit = async () => {
+      await page.goto(url);
+      await page.waitForFunction(() => 'createClient' in window);
+      return await page.evaluate(resume, prefix);
+    };
+    const beginning = { head: 6, trimmedTo: 1 };
+    const always = { trimmed: [beginning, beginning], pattern: [`${prefix}.new`, 7] };
+    expect(await visit()).toEqual({ ...always, cursor: [2, 3], version: [2, 3], unreadable: [] });
+    const unreadable = ['MALFORMED', 'MALFORMED'];
+    expect(await visit()).toEqual({ ...always, cursor: [5, 6], version: [5, 6], unreadable });
+  },
+);

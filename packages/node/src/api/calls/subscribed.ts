@@ -59,8 +59,8 @@ class TokenChecks {
 const checks = new WeakMap<() => string, TokenChecks>();
 
 export async function* subscribed<Item>(
-  tails: Tails,
-  { signal, identity: { expectServed, standing } }: RequestCaller,
+  tails: Pick<Tails, 'runtime' | 'admit'>,
+  { signal, identity: { expectServed, standing } }: Pick<RequestCaller, 'signal' | 'identity'>,
   subscribe: (signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void, undefined> {
   const { runtime } = tails;

@@ -8,7 +8,8 @@ import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { whileServed } from '../../../src/api/calls/authorization/end-with-token.ts';
+import { subscribed } from '../../../src/api/calls/subscribed.ts';
+import { ANYONE } from '../../../src/protocol/identity.ts';
 
 let cluster: BareCluster;
 let gateway: Awaited<ReturnType<typeof gatewayOf>>;
@@ -143,9 +144,14 @@ test('permissions: a busy subscription delivers nothing once its token is no lon
   const expectServed = () => {
     if (delivered.length === 2) throw new Error('revoked');
   };
-  const items = whileServed({ runtime: systemRuntime, expectServed, signal: undefined }, async function* () {
-    yield* [1, 2, 3];
-  });
+  const tails = { runtime: systemRuntime, admit: () => new DisposableStack() };
+  const items = subscribed(
+    tails,
+    { identity: { ...ANYONE, expectServed }, signal: undefined },
+    async function* () {
+      yield* [1, 2, 3];
+    },
+  );
   const consume = async () => {
     for await (const item of items) delivered.push(item);
   };

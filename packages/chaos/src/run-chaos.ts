@@ -24,6 +24,7 @@ import { untilHealed } from './healing.ts';
 import { Operator } from './operator.ts';
 import type { ChaosOptions } from './options.ts';
 import { keptBy, PartitionWorkload } from './partition-workload.ts';
+import { Readers } from './readers.ts';
 import { Recorder } from './recorder.ts';
 import { oneOfEach, randomSchedule, withCalmSpells } from './schedule.ts';
 
@@ -82,6 +83,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   const broken = AbortSignal.any([signal, lost.signal]);
   const callers = options.clients + options.keepers;
   const clients = Array.from({ length: callers }, (_, number) => clientBeside(cluster, number));
+  const readers = new Readers((number) => clientBeside(cluster, number));
   let faults: ReadonlyMap<FaultKind, number> = new Map();
   try {
     const untilOver = AbortSignal.any([isOver.signal, broken]);
@@ -112,6 +114,8 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
     await cluster.heal();
     await operator?.shrink(broken);
     if (operator !== undefined) say(operator.summary);
+    await readers.untilComplete(recorder.history().operations, broken);
+    await readers.close();
     const { tookMs, records } = await untilHealed(cluster.nodes, broken);
     say(`healed in ${(tookMs / 1000).toFixed(1)} s: ${records} records on each node`);
     await using last = createClient({
@@ -124,11 +128,11 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
     if (signal.aborted) throw thrown;
     if (failures.length === 0) failures.push(toMendlogError(thrown).message);
   } finally {
-    await Promise.all(clients.map((client) => client.close()));
+    await Promise.all([readers, ...clients].map((one) => one.close()));
   }
-  failures.push(...tally.unexpected);
+  failures.push(...tally.unexpected, ...readers.failures);
   const history = recorder.history();
-  const reports = [...checkHistory(history), checkVersionChains(history), ...judge.reports()];
+  const reports = [...checkHistory(history), checkVersionChains(history), ...judge.reports(), ...readers.reports(history.operations)];
   return { history, faults, tally, reports, failures };
 }
 

@@ -19,3 +19,4 @@ export {
   type Outcome,
 } from './history/history-line.ts';
 export { markerOf, markersIn } from './storage/markers.ts';
+export { checkReaderOrder, type Delivered } from './checkers/reader-order.ts';

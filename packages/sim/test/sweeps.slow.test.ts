@@ -72,6 +72,15 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: every kind of reader delivers in order, completely, and with true gaps (I14, I21, I44, I45)', async () => {
+    await sweep('readers', 12, (perRun) => {
+      for (const reader of ['tail', 'tail at ONE', 'pattern tail', 'mirror consumer', 'pattern consumer'])
+        expect(perRun(`record of a ${reader}`), reader).toBeGreaterThan(5);
+      expect(perRun('order checked')).toBeGreaterThan(20);
+      expect(perRun('gap reported')).toBeGreaterThan(0);
+    });
+  });
+
   test('simulator: partition changes are serialized', async () => {
     await sweep('partitions', 200, (perRun) => {
       expect(perRun('catalog change: changed')).toBeGreaterThan(10);

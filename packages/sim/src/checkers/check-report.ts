@@ -6,7 +6,7 @@ import { formatVersion } from '@mendlog/core';
 import type { Operation } from '../history/history-line.ts';
 
 /** The ID of an invariant that a history check covers. docs/internals/invariants.md defines them. */
-export type Invariant = 'I3' | 'I4' | 'I5' | 'I6' | 'I9' | 'I10' | 'I40';
+export type Invariant = 'I3' | 'I4' | 'I5' | 'I6' | 'I9' | 'I10' | 'I40' | 'I44';
 
 export interface Violation {
   readonly partition: string;

@@ -1,10 +1,13 @@
-/** Scripts in which a record arrives at the one moment at which a consumer could overlook it (I21). */
+/** Scripts in which a record arrives at the one moment at which a consumer could overlook it (I21) or split its write (I38). */
 
 import { textCodec } from '@mendlog/client';
+import { packItems } from '@mendlog/core';
+import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import { recordName } from '../cluster/disk.ts';
 import { Deliveries } from '../invariants/deliveries.ts';
 import { plant } from './replica-steps.ts';
 import { PARTITION, recordOf, ScriptedCluster, type Scripts, TRIMMED_PARTITION } from './scripted-cluster.ts';
+import { expectOk, mentions, SERIAL, STORES, startSerial } from './serial-steps.ts';
 
 const DELIVERY_MS = 5000;
 
@@ -29,6 +32,44 @@ export const CONSUMER_SCRIPTS: Scripts = {
     await s.sleep(200);
     written.resolve();
     await world.eventually('I21', () => deliveries.missing([PARTITION]), DELIVERY_MS);
+  },
+
+  async 'the partition of a worker that has stopped goes to another'(world) {
+    // With more nodes, a second report of the change would give the partition another turn.
+    const s = await ScriptedCluster.start(world, 'a');
+    let turns = 0;
+    for (const host of ['consumer1', 'consumer2']) {
+      const stop = new AbortController();
+      const fail = (): never => {
+        turns++;
+        stop.abort();
+        throw new Error('the handler fails');
+      };
+      void s.connect(host).consume('strict-*', 'mirror', fail, { codec: textCodec, signal: stop.signal, onError() {} });
+    }
+    await s.sleep(1000);
+    recordOf(await s.client().append());
+    await world.eventually('I21', () => (turns < 2 ? 'an unhandled record gets no turn' : undefined), DELIVERY_MS);
+  },
+
+  async 'a consumer gets a serial write whole, although its replica has only a part of it'(world) {
+    const { s, client } = await startSerial(world);
+    const sizes: number[] = [];
+    const partition = s.connect('consumer', 'c').partition(SERIAL, { codec: textCodec });
+    void partition.consume('totals', ({ length }) => void sizes.push(length), { batchRecordsMax: 1 });
+    await s.until('the consumer has caught up', () => sizes.length === 1);
+    const isPublished = (input: unknown): boolean => mentions(input, 'part 1') && !mentions(input, BALLOTS_PARTITION);
+    const held = s.holdIf('bc', 'requests', STORES, isPublished);
+    const writing = client.write({ writes: ['part 1', 'part 2'].map((value) => ({ key: null, value })) });
+    await s.until('the owner has stored the write', () => s.monitors.ledger.all(SERIAL).length === 3);
+    // A repair can end a page anywhere.
+    const part = s.monitors.ledger.all(SERIAL).flatMap(({ frame }) => (mentions(frame, 'part 1') ? [frame] : []));
+    for (const id of 'bc') await s.node(id).storage.store.apply([packItems(SERIAL, part)], []);
+    await s.sleep(150);
+    held.release();
+    await expectOk(writing);
+    await s.until('the write is handled', () => sizes.length > 1);
+    s.expect('I38', sizes[1] === 2, 'a batch has a part of a write');
   },
 
   async 'a feed reports a partition that is written while it lists the others'(world) {

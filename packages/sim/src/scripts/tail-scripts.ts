@@ -128,6 +128,33 @@ export const TAIL_SCRIPTS: Scripts = {
     await tail.resume().check([late]);
   },
 
+  async 'a running tail that goes back to its time repeats nothing'(world) {
+    const s = await ScriptedCluster.start(world);
+    // Without witnesses, the cursor has a place only in a.
+    s.refuse('bc', 'peer.states');
+    const client = s.client('b');
+    const reader = s.cluster.connect('consumer', { consistency: 'ONE' });
+    const tail = reader.partition(PARTITION, { codec: textCodec }).tail({ from: 'start' })[Symbol.asyncIterator]();
+    for (const stops of ['a', '']) {
+      const { value } = await client.append();
+      s.expect('I14', (await tail.next()).value?.value === value, 'a tail repeats a record');
+      await s.stop(stops);
+    }
+  },
+
+  async 'a tail delivers a record that is written before it is first read'(world) {
+    const s = await ScriptedCluster.start(world);
+    const client = s.client();
+    const tail = s.connect('consumer').partition(PARTITION, { codec: textCodec }).tail()[Symbol.asyncIterator]();
+    await s.sleep(100);
+    const { value } = await client.append();
+    await s.sleep(500);
+    const first = tail.next();
+    await s.sleep(500);
+    recordOf(await client.append());
+    s.expect('I42', (await first).value?.value === value, 'a tail begins after its call');
+  },
+
   async 'a tail is told of the records that were trimmed before it read them'(world) {
     const s = await ScriptedCluster.start(world, 'abc', { partitions: [TRIMMED_PARTITION] });
     const client = s.client('a', TRIMMED_PARTITION);

@@ -36,9 +36,9 @@ export function mirrorWorkload(context: WorkloadContext, partition?: string): Re
       onLost,
       onError(): void {},
     };
-    const handle: ConsumeHandler<{ readonly partition: string; readonly version: string }> = (records) => {
+    const handle: ConsumeHandler<{ readonly version: string }> = (records, batch) => {
       onBegin();
-      for (const record of records) deliveries.add(record.partition, record.version);
+      for (const { version } of records) deliveries.add(batch.partition, version);
       return world.scheduler.sleep(random.of([0, 5, 5, 100]));
     };
     const consuming =

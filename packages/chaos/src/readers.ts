@@ -30,15 +30,25 @@ export class Readers {
     this.#connect = connect;
     const [first, second] = PARTITIONS;
     // Nothing is trimmed here, so a gap or a loss excuses no append.
-    const options = { from: 'start', signal: this.#stop.signal, onGap() {}, onLost() {}, onError() {} } as const;
+    const options = {
+      from: 'start',
+      signal: this.#stop.signal,
+      onGap() {},
+      onLost() {},
+      onError() {},
+    } as const;
     this.#start('tail', [first], async (client, add) => {
       for await (const record of client.partition(first, TEXT).tail(options)) add([record], record);
     });
-    this.#start('consumer', [second], (client, add) => client.partition(second, TEXT).consume('one', add, options));
+    this.#start('consumer', [second], (client, add) =>
+      client.partition(second, TEXT).consume('one', add, options),
+    );
     this.#start('pattern tail', PARTITIONS, async (client, add) => {
       for await (const record of client.tail('p*', { ...options, ...TEXT })) add([record], record);
     });
-    this.#start('pattern consumer', PARTITIONS, (client, add) => client.consume('p*', 'all', add, { ...options, ...TEXT }));
+    this.#start('pattern consumer', PARTITIONS, (client, add) =>
+      client.consume('p*', 'all', add, { ...options, ...TEXT }),
+    );
   }
 
   /** Waits until each reader has every acknowledged append (I14, I21). Rejects if that takes too long. */
@@ -47,8 +57,11 @@ export class Readers {
     for (const { name, partitions, records } of this.#readers) {
       const expectAll = (): void => {
         const values = new Set<unknown>(records.map(({ value }) => value));
-        const missing = appends.find(({ partition, value }) => partitions.includes(partition) && !values.has(value));
-        if (missing && this.failures.length === 0) throw new Error(`it lacks ${missing.value} in ${missing.partition}`);
+        const missing = appends.find(
+          ({ partition, value }) => partitions.includes(partition) && !values.has(value),
+        );
+        if (missing && this.failures.length === 0)
+          throw new Error(`it lacks ${missing.value} in ${missing.partition}`);
       };
       await until(`a ${name}`, expectAll, { signal });
     }
@@ -66,7 +79,10 @@ export class Readers {
   #start(
     name: string,
     partitions: readonly string[],
-    read: (client: Client, add: (records: readonly Read[], of: Pick<Delivered, 'partition'>) => void) => Promise<void>,
+    read: (
+      client: Client,
+      add: (records: readonly Read[], of: Pick<Delivered, 'partition'>) => void,
+    ) => Promise<void>,
   ): void {
     const records: Reader['records'] = [];
     const client = this.#connect(this.#readers.push({ name, partitions, records }));

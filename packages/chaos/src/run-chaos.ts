@@ -132,7 +132,12 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   }
   failures.push(...tally.unexpected, ...readers.failures);
   const history = recorder.history();
-  const reports = [...checkHistory(history), checkVersionChains(history), ...judge.reports(), ...readers.reports(history.operations)];
+  const reports = [
+    ...checkHistory(history),
+    checkVersionChains(history),
+    ...judge.reports(),
+    ...readers.reports(history.operations),
+  ];
   return { history, faults, tally, reports, failures };
 }
 

@@ -14,6 +14,9 @@ test.each([
   [[3, 1, 2], 1],
   [[3, 2, 1], 1],
 ])('reader order: delivering %j gives %i violations', (counters, violationCount) => {
-  const delivered = counters.map((counter) => ({ partition: 'p1', version: formatVersion(versionAt(counter)) }));
+  const delivered = counters.map((counter) => ({
+    partition: 'p1',
+    version: formatVersion(versionAt(counter)),
+  }));
   expect(checkReaderOrder('tail', APPENDS, delivered)).toMatchObject({ violationCount, checked: 3 });
 });

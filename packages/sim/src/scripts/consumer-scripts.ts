@@ -45,11 +45,17 @@ export const CONSUMER_SCRIPTS: Scripts = {
         stop.abort();
         throw new Error('the handler fails');
       };
-      void s.connect(host).consume('strict-*', 'mirror', fail, { codec: textCodec, signal: stop.signal, onError() {} });
+      void s
+        .connect(host)
+        .consume('strict-*', 'mirror', fail, { codec: textCodec, signal: stop.signal, onError() {} });
     }
     await s.sleep(1000);
     recordOf(await s.client().append());
-    await world.eventually('I21', () => (turns < 2 ? 'an unhandled record gets no turn' : undefined), DELIVERY_MS);
+    await world.eventually(
+      'I21',
+      () => (turns < 2 ? 'an unhandled record gets no turn' : undefined),
+      DELIVERY_MS,
+    );
   },
 
   async 'a consumer gets a serial write whole, although its replica has only a part of it'(world) {
@@ -58,12 +64,15 @@ export const CONSUMER_SCRIPTS: Scripts = {
     const partition = s.connect('consumer', 'c').partition(SERIAL, { codec: textCodec });
     void partition.consume('totals', ({ length }) => void sizes.push(length), { batchRecordsMax: 1 });
     await s.until('the consumer has caught up', () => sizes.length === 1);
-    const isPublished = (input: unknown): boolean => mentions(input, 'part 1') && !mentions(input, BALLOTS_PARTITION);
+    const isPublished = (input: unknown): boolean =>
+      mentions(input, 'part 1') && !mentions(input, BALLOTS_PARTITION);
     const held = s.holdIf('bc', 'requests', STORES, isPublished);
     const writing = client.write({ writes: ['part 1', 'part 2'].map((value) => ({ key: null, value })) });
     await s.until('the owner has stored the write', () => s.monitors.ledger.all(SERIAL).length === 3);
     // A repair can end a page anywhere.
-    const part = s.monitors.ledger.all(SERIAL).flatMap(({ frame }) => (mentions(frame, 'part 1') ? [frame] : []));
+    const part = s.monitors.ledger
+      .all(SERIAL)
+      .flatMap(({ frame }) => (mentions(frame, 'part 1') ? [frame] : []));
     for (const id of 'bc') await s.node(id).storage.store.apply([packItems(SERIAL, part)], []);
     await s.sleep(150);
     held.release();

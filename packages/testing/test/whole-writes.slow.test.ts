@@ -69,12 +69,14 @@ test('whole writes: the largest writes stay whole across pages, also as late rec
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   const log = client.partition(NAME);
+  const lengths = async () => (await batchesOf(log, { batchRecordsMax: 1 })).map(({ length }) => length);
   await load(client, [5000]);
+  expect(await lengths()).toEqual([1]);
+  await load(client, [1], range(2, 4097));
+  expect(await lengths()).toEqual([1, 4096]);
   for (const count of [1, 4096]) await write(log, count);
   await log.writeAll(range(1, 7).map(() => ({ append: 'x'.repeat(140_000) })));
-  expect((await batchesOf(log)).map(({ length }) => length)).toEqual([2, 4096, 7]);
-  await load(client, [1], range(2, 4097));
-  expect((await batchesOf(log, { batchRecordsMax: 1 })).map(({ length }) => length)).toEqual([1, 4096]);
+  expect(await lengths()).toEqual([1, 4096, 7]);
 });
 
 test('whole writes: a clean stop repeats nothing, although overwritten keys left holes', async () => {

@@ -6,7 +6,6 @@ import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { connectTo, usedAt, warningsAt } from '@mendlog/test-support/limit-warnings';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
-import { AT_START } from '@mendlog/transport/tail';
 import { afterEach, expect, test } from 'vitest';
 
 const previous = await loadRelease(PREVIOUS_RELEASE);
@@ -89,7 +88,7 @@ test('consumer limits: a gateway reports the tails that it relays', async () => 
   using connection = await connectTo(url);
   const { follow } = connection.call.batches;
   const outcomes: unknown[] = [];
-  const query = { partition: 'log', cursor: AT_START };
+  const query = { partition: 'log', cursor: { counter: 0, places: [] } };
   const open = () => follow.subscribe(query, { onData() {}, onError: (error) => void outcomes.push(error) });
   const first = open();
   const summary = 'the gateway has reached its limit of 1 tails and running consumers';

@@ -73,7 +73,9 @@ test.each([
   const browser = createBrowserClient({ url: gateway.urls[0] });
   onTestFinished(() => browser.close());
   const found = await allBeside<{ key?: string | undefined }>(
-    (kind === 'browser' ? browser : reader).partition(partition.name).scan({ reverse }),
+    (kind === 'browser' ? browser.partition(partition.name) : reader.partition(partition.name)).scan({
+      reverse,
+    }),
     () => partition.putMany([FIRST, MIDDLE, LAST].map((key) => [key, 0])),
   );
   expect(keysOf(found).sort()).toEqual(KEYS);

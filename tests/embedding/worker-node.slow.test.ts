@@ -11,6 +11,7 @@ import { createNode, type LoneNodeOptions, type MendlogNode } from '@mendlog/nod
 import { allValues } from '@mendlog/test-support/collect';
 import { startCommand } from '@mendlog/test-support/command';
 import { listenLocally } from '@mendlog/test-support/listen';
+import { valuesUntil } from '@mendlog/test-support/tails';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel } from '@mendlog/test-support/test-store';
 import { verifyBackup } from '@mendlog/transfer/offline';
@@ -50,13 +51,8 @@ test('worker: a client, the service and the log work across threads', async () =
     name: 'MendlogError',
     code: 'NOT_FOUND',
   });
-  const stop = new AbortController();
-  let records = 0;
-  for await (const page of node.service.tail({ partition: 'orders' }, stop.signal)) {
-    records += page.records.length;
-    if (records === 9) stop.abort();
-  }
-  expect(records).toBe(9);
+  await using tail = client.partition('orders').tail({ from: 'start' });
+  expect(await valuesUntil(tail, values.at(-1))).toEqual(values);
 });
 
 test('worker: a backup reports its progress, and can be cancelled', async () => {

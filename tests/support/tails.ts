@@ -2,14 +2,15 @@
 import type { TailedRecord } from '@mendlog/client';
 import { type Cursor, parseCursor } from '@mendlog/transport/tail';
 
-type Cursored = Pick<TailedRecord<unknown>, 'partition' | 'cursor'> | undefined;
+type Cursored = Pick<TailedRecord<unknown>, 'partition' | 'cursor'>;
 
-export function cursorOf(record: Cursored): Cursor {
+/** Also takes the value of a tail's `next()`, and throws if the tail has ended. */
+export function cursorOf(record: IteratorResult<Cursored, void>['value']): Cursor {
   return parseCursor(record?.partition ?? '', record?.cursor).from;
 }
 
 /** The tag of the store that has served a record. */
-export function servingStoreOf(record: Cursored): number | undefined {
+export function servingStoreOf(record: Parameters<typeof cursorOf>[0]): number | undefined {
   return cursorOf(record).places[0]?.store;
 }
 

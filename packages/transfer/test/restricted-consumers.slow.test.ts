@@ -41,7 +41,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
     [reader, 'FORBIDDEN'],
   ] as const) {
     await using client = createClient({ nodes: gateway.urls, token });
-    for (const url of [gateway.url, ...Object.values(cluster.urls)])
+    for (const url of [...gateway.urls, ...Object.values(cluster.urls)])
       expect(await outcomeOf(renewAt(url, token, { ...RENEWAL, callerToken: mirror.id }))).toBe(expected);
     await expect(client.consumers.restrict('api', 'archive', { tokens: null })).rejects.toMatchObject({
       code: 'FORBIDDEN',

@@ -6,7 +6,12 @@ import { DeliveredRuns } from '../src/tail/delivered-runs.ts';
 const COUNT = 211;
 
 function frameOf(counter: number, origin = ORIGIN_LOWEST, key?: string): Uint8Array {
-  return encodeFrame({ version: { counter, origin }, timeMs: 1, key, value: new Uint8Array(0) });
+  return encodeFrame({
+    version: { counter, origin },
+    timeMs: 1,
+    ...(key && { key }),
+    value: new Uint8Array(0),
+  });
 }
 
 test.each([1, 2, 37, 100, 210])('delivered runs: hold exactly what was delivered (stride %i)', (stride) => {

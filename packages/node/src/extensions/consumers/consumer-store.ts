@@ -95,9 +95,9 @@ export function partitionOf(id: string): string {
 }
 
 export class ConsumerStore {
-  readonly #records: RecordService;
+  readonly #records: Omit<RecordService, 'tails'>;
 
-  constructor(records: RecordService) {
+  constructor(records: Omit<RecordService, 'tails'>) {
     this.#records = records;
   }
 

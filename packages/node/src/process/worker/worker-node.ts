@@ -16,7 +16,7 @@ import type { HostMethods, WorkerMethods } from './worker-main.ts';
 
 type Calls = ThreadCalls<WorkerMethods>;
 
-/** The last ID given to a tail or a backup in a worker thread. */
+/** The last ID given to a backup in a worker thread. */
 let lastId = 0;
 
 export async function startWorkerNode({ log: given, ...options }: NodeOptions): Promise<HostedNode> {

@@ -33,6 +33,7 @@ import { SilenceDetector } from './silence-detector.ts';
 import type { Dial, DialEvents, Lane, MessageSocket, NetworkPorts, SocketTarget } from './socket.ts';
 import { type OpenSocket, SpareSocket } from './spare-socket.ts';
 import { type Task, tasksOf } from './tasks/index.ts';
+import { Waiters } from './timed-waits.ts';
 import { systemNetwork } from './websocket.ts';
 
 export interface ConnectionKey {
@@ -103,7 +104,7 @@ export class Connection<Calls extends object> {
   #keys: readonly ConnectionKey[];
   readonly #pending: PendingCalls;
   readonly #silence: SilenceDetector;
-  readonly #openWaiters = new Set<() => void>();
+  readonly #openWaiters = new Waiters();
   readonly #ports: NetworkPorts;
   #attempt: ReturnType<Dial> | undefined;
   /** The listener of the current socket. A socket that was replaced may still fire events. */
@@ -244,15 +245,7 @@ export class Connection<Calls extends object> {
   /** Resolves to true as soon as the connection is open, or to false on timeout or `close()`. */
   async waitUntilOpen(timeoutMs: number): Promise<boolean> {
     if (this.isOpen || this.#closed) return this.isOpen;
-    await new Promise<void>((resolve) => {
-      const done = () => {
-        this.#ports.runtime.clearTimeout(timer);
-        this.#openWaiters.delete(done);
-        resolve();
-      };
-      const timer = this.#ports.runtime.setTimeout(done, timeoutMs);
-      this.#openWaiters.add(done);
-    });
+    await this.#openWaiters.until(this.#ports.runtime, timeoutMs, () => this.isOpen || this.#closed);
     return this.isOpen;
   }
 
@@ -284,7 +277,7 @@ export class Connection<Calls extends object> {
     this.#spare?.terminate();
     this.#stopWatching();
     this.#pending.failAll('CLOSED', 'the connection was closed');
-    for (const done of [...this.#openWaiters]) done();
+    this.#openWaiters.check();
   }
 
   #connect(): void {
@@ -372,7 +365,7 @@ export class Connection<Calls extends object> {
     this.#hasShutDown = false;
     if (!this.#isInProcess) this.#startReviews();
     this.#options.onOpen?.();
-    for (const done of [...this.#openWaiters]) done();
+    this.#openWaiters.check();
   }
 
   /** Notes who is at the other end, and returns whether the socket may be used. */

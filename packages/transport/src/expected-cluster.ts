@@ -11,9 +11,11 @@
  * Example: a client is given A, B and C, and the whole cluster stops. A member of another three-node cluster starts at
  * C's address, and is refused. A cluster that is then founded at the addresses of A and B is followed.
  */
+
 import { MendlogError } from '@mendlog/core';
 import { type ClusterLabel, isSameCluster } from './cluster-label.ts';
 import type { Runtime, Timer } from './runtime.ts';
+import { endsWithin } from './timed-waits.ts';
 
 /** What the last attempt to connect to an address has found. */
 export interface Sighting {
@@ -88,12 +90,7 @@ export class ExpectedCluster {
 
   /** Resolves when the first choice has been made, on timeout or on `close()`. */
   async untilSettled(timeoutMs: number): Promise<void> {
-    if (this.#isSettled) return;
-    const { runtime } = this.#options;
-    const { promise: late, resolve } = Promise.withResolvers<void>();
-    const timer = runtime.setTimeout(resolve, timeoutMs);
-    await Promise.race([this.#settled.promise, late]);
-    runtime.clearTimeout(timer);
+    if (!this.#isSettled) await endsWithin(this.#options.runtime, timeoutMs, this.#settled.promise);
   }
 
   /** Returns why the process at `url` must not be used. One that belongs to no cluster yet may still found another. */

@@ -74,9 +74,7 @@ export class ConditionalWrites {
           // No earlier send is stored, but one that is still on its way could find the condition true again.
           // @mutation conflict-hides-late-send
           if (isLastSend || staysFalse(request, error)) throw error;
-          await new Promise<void>((resolve) =>
-            runtime.setTimeout(resolve, Math.max(0, expiryMs - runtime.now())),
-          );
+          await runtime.pause(Math.max(0, expiryMs - runtime.now()));
           continue;
         }
         if (isOutcomeUnknown(error)) expiryMs = runtime.now() + timeoutMs;

@@ -20,6 +20,7 @@ import {
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import { settled } from '../writes/settled-writes.ts';
 import type { WriteResult } from '../writes/write-run.ts';
 import { RENEW_MS, type Spool } from './disk-spool.ts';
@@ -98,7 +99,7 @@ export class LineShipper {
   #droppedReported = 0;
   readonly #warnedAtMs = new Map<string, number>();
   /** Called after each batch and each failed send. */
-  readonly #waiters = new Set<() => void>();
+  readonly #waiters = new Waiters();
 
   constructor(partition: Target, options: LineShipperOptions) {
     this.#partition = partition;
@@ -183,7 +184,7 @@ export class LineShipper {
   }
 
   #wake(): void {
-    for (const check of this.#waiters) check();
+    this.#waiters.check();
   }
 
   /** Reports a failed send of the batch in flight, and returns the budget within which the client may retry it. */
@@ -202,7 +203,7 @@ export class LineShipper {
   async waitForCapacity(): Promise<void> {
     const { runtime } = this.#options;
     const beganMs = runtime.now();
-    await this.#until(() => !this.#isNearlyFull(), WAIT_MS_MAX);
+    await this.#waiters.until(runtime, WAIT_MS_MAX, () => !this.#isNearlyFull());
     this.#backpressureMs += runtime.now() - beganMs;
     const isStuck = this.#failure !== undefined || this.#backpressureMs >= SLOW_MS_MAX;
     if (isStuck && this.#isNearlyFull()) this.#backpressureMs = BACKPRESSURE_MS_MAX;
@@ -211,10 +212,8 @@ export class LineShipper {
   /** Resolves once the lines added so far have left the buffer, the cluster has stopped, or after `flushTimeoutMs`. */
   async flush(): Promise<void> {
     const last = [...this.#buffer].at(-1);
-    await this.#until(
-      () => last === undefined || !this.#buffer.has(last) || this.#isStopped,
-      this.#options.flushTimeoutMs,
-    );
+    const isDone = () => last === undefined || !this.#buffer.has(last) || this.#isStopped;
+    await this.#waiters.until(this.#options.runtime, this.#options.flushTimeoutMs, isDone);
   }
 
   /** Flushes, and leaves the lines that were not acknowledged to the next process. */
@@ -223,7 +222,7 @@ export class LineShipper {
     runtime.clearTimeout(this.#renewal);
     spool.renew();
     const isDone = () => this.#buffer.size === 0 && !(this.#isFindingTenant && spool.awaitsTenant);
-    await this.#until(() => isDone() || this.#isStopped, flushTimeoutMs);
+    await this.#waiters.until(this.#options.runtime, flushTimeoutMs, () => isDone() || this.#isStopped);
     this.#isClosed = true;
     this.#save();
     spool.release();
@@ -244,23 +243,6 @@ export class LineShipper {
   #isNearlyFull(): boolean {
     const { bufferBytesMax } = this.#options;
     return this.#bufferBytes > Math.max(bufferBytesMax / 2, bufferBytesMax - 2 * LIMITS.valueBytesMax);
-  }
-
-  #until(condition: () => boolean, timeoutMs: number): Promise<void> {
-    const { runtime } = this.#options;
-    return new Promise((resolve) => {
-      const end = () => {
-        runtime.clearTimeout(timer);
-        this.#waiters.delete(check);
-        resolve();
-      };
-      const check = () => {
-        if (condition()) end();
-      };
-      const timer = runtime.setTimeout(end, timeoutMs);
-      this.#waiters.add(check);
-      check();
-    });
   }
 
   async #ship(): Promise<void> {

@@ -2,8 +2,10 @@
  * Knows when the writes called so far have settled, for `flush()` and `close()`. The batcher accounts for
  * those that it holds, so an ordinary write costs nothing here. Writes that wait elsewhere are tracked.
  */
+
 import { MendlogError } from '@mendlog/core';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import type { WriteBatcher } from './write-batcher.ts';
 
 /** How long writes may take to fail once the client has disconnected. It exceeds any pause between two retries. */
@@ -45,21 +47,14 @@ export class PendingWrites {
   /** Rejects new writes, waits up to `timeoutMs` for the others, calls `disconnect`, and lets the remaining ones fail. */
   async close(timeoutMs: number, disconnect: () => void): Promise<void> {
     this.#isClosed = true;
-    if (!this.#isIdle) await this.#flushWithin(timeoutMs);
+    if (!this.#isIdle) await endsWithin(this.#runtime, timeoutMs, this.flush());
     disconnect();
-    await (this.#isIdle ? this.#runtime.nextIteration() : this.#flushWithin(FAILING_MS_MAX));
+    await (this.#isIdle
+      ? this.#runtime.nextIteration()
+      : endsWithin(this.#runtime, FAILING_MS_MAX, this.flush()));
   }
 
   get #isIdle(): boolean {
     return this.#batcher.isIdle && this.#tracked.size === 0;
-  }
-
-  async #flushWithin(timeoutMs: number): Promise<void> {
-    let timer: Timer | undefined;
-    await new Promise<void>((resolve) => {
-      timer = this.#runtime.setTimeout(resolve, timeoutMs);
-      void this.flush().then(resolve);
-    });
-    this.#runtime.clearTimeout(timer);
   }
 }

@@ -17,6 +17,7 @@ import { type MembershipNote, MendlogError } from '@mendlog/core';
 import { type Membership, membersOf, type Roster } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import { InFlight } from '../common/in-flight.ts';
 
 export interface MembershipViewOptions {
@@ -53,6 +54,7 @@ export class MembershipView {
   /** The URLs that members have advertised since they were added. */
   readonly #moved = new Map<string, string>();
   readonly #listeners = new Set<() => void>();
+  readonly #waiters = new Waiters();
   readonly #addressListeners: ((nodeId: string) => void)[] = [];
   readonly #admitted = new InFlight();
   /** The IDs of the members of a later epoch whose heartbeats this node has rejected. */
@@ -161,6 +163,7 @@ export class MembershipView {
     for (const id of this.#moved.keys())
       if (memberOf(membership, id)?.url !== memberOf(before, id)?.url) this.#moved.delete(id);
     for (const listener of [...this.#listeners]) listener();
+    this.#waiters.check();
   }
 
   /** Resets a gateway to epoch 0, from which it can adopt any epoch, for example after the cluster was restored. */
@@ -181,20 +184,8 @@ export class MembershipView {
   /** Tries to catch up with an epoch. Resolves once this process is in it or a later one, or else after CATCH_UP_MS. */
   async reach(epoch: number): Promise<void> {
     if (this.epoch >= epoch) return;
-    const { runtime } = this.#options;
     this.fetch();
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        runtime.clearTimeout(timer);
-        this.#listeners.delete(check);
-        resolve();
-      };
-      const check = (): void => {
-        if (this.epoch >= epoch) end();
-      };
-      const timer = runtime.setTimeout(end, CATCH_UP_MS);
-      this.#listeners.add(check);
-    });
+    await this.#waiters.until(this.#options.runtime, CATCH_UP_MS, () => this.epoch >= epoch);
   }
 
   /** Throws FENCED unless `epoch` is the current epoch. */

@@ -26,6 +26,7 @@ import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { ChangesPage, ChangesRequest, FollowPage, FollowRequest } from '@mendlog/transport/tail';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import type { Log } from '../common/log.ts';
 import { PEER_LANES } from '../protocol/call-routing.ts';
 import type { CallsOf } from '../protocol/handler-types.ts';
@@ -257,15 +258,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   /** Resolves when `count` voters are alive, including this one, or on timeout. */
   async untilAlive(count: number, timeoutMs: number): Promise<void> {
     const isEnough = () => this.voters.filter((nodeId) => this.isAlive(nodeId)).length >= count;
-    if (isEnough()) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.#options.runtime.setTimeout(resolve, timeoutMs);
-      this.onAlive(() => {
-        if (!isEnough()) return;
-        this.#options.runtime.clearTimeout(timer);
-        resolve();
-      });
-    });
+    const waiters = new Waiters();
+    this.onAlive(() => waiters.check());
+    await waiters.until(this.#options.runtime, timeoutMs, isEnough);
   }
 
   /** Announces in all further heartbeats that this node is listening. */

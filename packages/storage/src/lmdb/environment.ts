@@ -13,8 +13,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import type { Key } from 'lmdb';
 import { copyPermissions } from '../data-dir/dir-owner.ts';
 import { flushFile, flushFolder, flushToDisk, renamePatiently } from '../data-dir/durable-file.ts';
@@ -114,7 +114,8 @@ export class Environment {
   }
 
   async #commit(write: () => void): Promise<void> {
-    if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
+    if (this.#trouble !== undefined)
+      await endsWithin(systemRuntime, OUTCOME_TIMEOUT_MS, this.#trouble.attempts.next());
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
     if (!this.#isNameFlushed) await this.#flushName();
     this.#room.check();
@@ -259,7 +260,7 @@ export class Environment {
    * WRITE_TIMEOUT.
    */
   async #outcome({ attempts, refusal }: Trouble): Promise<void> {
-    const isKnown = await isInTime(attempts.over, OUTCOME_TIMEOUT_MS);
+    const isKnown = await endsWithin(systemRuntime, OUTCOME_TIMEOUT_MS, attempts.over);
     if (isKnown && !this.#isClosed) throw refusal;
     throw unknownOutcome(refusal);
   }
@@ -334,15 +335,4 @@ export class Environment {
   #openNow(): OpenedEnvironment {
     return new OpenedEnvironment(openLmdb(this.path));
   }
-}
-
-/** Whether a promise resolves within `ms`. */
-async function isInTime(promise: Promise<unknown>, ms: number): Promise<boolean> {
-  let timer: Timer | undefined;
-  const late = new Promise<boolean>((resolve) => {
-    timer = systemRuntime.setTimeout(() => resolve(false), ms);
-  });
-  const isThere = await Promise.race([promise.then(() => true), late]);
-  systemRuntime.clearTimeout(timer);
-  return isThere;
 }

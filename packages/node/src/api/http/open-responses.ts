@@ -1,7 +1,9 @@
 /** The HTTP responses that have not been sent completely, so that a shutdown can wait for them. */
+
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { Waiters } from '@mendlog/transport/timed-waits';
 
 /** A connection's last response, until it is sent. Those to earlier, pipelined requests are sent before it. */
 interface Connection {
@@ -15,7 +17,7 @@ export class OpenResponses {
   readonly #endless = new WeakSet<ServerResponse>();
   /** The number of connections with an unsent response. */
   #busy = 0;
-  #onIdle: (() => void) | undefined;
+  readonly #waiters = new Waiters();
 
   add(response: ServerResponse): void {
     const { socket } = response.req;
@@ -39,17 +41,8 @@ export class OpenResponses {
       if (this.#endless.has(response)) response.destroy();
       else if (!response.headersSent) response.setHeader('connection', 'close');
     }
-    if (this.#busy === 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = systemRuntime.setTimeout(() => {
-        for (const [socket, { last }] of this.#connections) if (last !== undefined) socket.destroy();
-        resolve();
-      }, timeoutMs);
-      this.#onIdle = () => {
-        systemRuntime.clearTimeout(timer);
-        resolve();
-      };
-    });
+    if (await this.#waiters.until(systemRuntime, timeoutMs, () => this.#busy === 0)) return;
+    for (const [socket, { last }] of this.#connections) if (last !== undefined) socket.destroy();
   }
 
   #watch(socket: Socket): Connection {
@@ -66,6 +59,6 @@ export class OpenResponses {
   #markIdle(connection: Connection): void {
     if (connection.last === undefined) return;
     connection.last = undefined;
-    if (--this.#busy === 0) this.#onIdle?.();
+    if (--this.#busy === 0) this.#waiters.check();
   }
 }

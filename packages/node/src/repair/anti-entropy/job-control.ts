@@ -2,6 +2,7 @@
  * Pauses, resumes and cancels single repair jobs, which also holds or releases the other jobs of their partitions
  * (core's paused-job-holds.ts). Each command takes effect at once, and resolves when it is stored.
  */
+
 import { MendlogError } from '@mendlog/core';
 import {
   holdEnded,
@@ -12,6 +13,7 @@ import {
   PAUSED_PARTITIONS_MAX,
   type PartitionHold,
 } from '@mendlog/core/repair';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PausedJobs } from '../../protocol/node-status.ts';
 import type { JobQueue } from './job-queue.ts';
@@ -123,12 +125,8 @@ export class JobControl {
   async #save(jobs: readonly Job[], outcome: string): Promise<void> {
     const { runtime, peers, queue } = this.#options;
     const why = `${outcome}, but the disk of ${peers.self} has not stored that yet, so a restart may undo it`;
-    await new Promise((resolve, reject) => {
-      const timer = runtime.setTimeout(() => reject(new MendlogError('WRITE_TIMEOUT', why)), STORE_MS_MAX);
-      Promise.all(jobs.map((job) => queue.save(job)))
-        .finally(() => runtime.clearTimeout(timer))
-        .then(resolve, reject);
-    });
+    const saving = Promise.all(jobs.map((job) => queue.save(job)));
+    if (!(await endsWithin(runtime, STORE_MS_MAX, saving))) throw new MendlogError('WRITE_TIMEOUT', why);
   }
 
   #unfinished(jobId: string): Job {

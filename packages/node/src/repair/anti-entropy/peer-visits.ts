@@ -4,7 +4,9 @@
  * moves on to its next peer. Until that visit ends, its peer is "occupied": no job begins another visit to it, which
  * also bounds the visits in flight.
  */
+
 import type { Runtime } from '@mendlog/transport/runtime';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 
 export interface Tour {
   readonly nodes: readonly string[];
@@ -69,18 +71,8 @@ export class PeerVisits {
         },
       );
       running.set(next, visiting);
-      await this.#untilOverdue(visiting);
+      await endsWithin(this.#runtime, OVERDUE_MS, visiting);
       if (running.has(next)) this.#overdue.set(visiting, next);
     }
-  }
-
-  #untilOverdue(visiting: Promise<void>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#runtime.setTimeout(resolve, OVERDUE_MS);
-      void visiting.then(() => {
-        this.#runtime.clearTimeout(timer);
-        resolve();
-      });
-    });
   }
 }

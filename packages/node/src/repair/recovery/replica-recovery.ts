@@ -19,6 +19,7 @@ import {
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { RecoveryStatus } from '../../protocol/node-status.ts';
 import type { ClusterGuard } from './cluster-guard.ts';
@@ -54,7 +55,7 @@ export class ReplicaRecovery {
   #state: RecoveryState;
   readonly #beats: Task;
   #marker: VoteNote | undefined;
-  readonly #listeners = new Set<() => void>();
+  readonly #waiters = new Waiters();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
   readonly #inFlight = new Set<Promise<void>>();
   #queueSession: QueueSession | undefined;
@@ -293,19 +294,8 @@ export class ReplicaRecovery {
       this.#state.isInSync &&
       peers.voters.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
     const alive = peers.voters.filter((nodeId) => peers.isAlive(nodeId)).length;
-    if (alive < count || this.absentFounders.length > 0 || isEnough()) return;
-    await new Promise<void>((resolve) => {
-      const end = () => {
-        this.#runtime.clearTimeout(timer);
-        this.#listeners.delete(check);
-        resolve();
-      };
-      const check = () => {
-        if (isEnough()) end();
-      };
-      const timer = this.#runtime.setTimeout(end, timeoutMs);
-      this.#listeners.add(check);
-    });
+    if (alive < count || this.absentFounders.length > 0) return;
+    await this.#waiters.until(this.#runtime, timeoutMs, isEnough);
   }
 
   async close(): Promise<void> {
@@ -410,7 +400,7 @@ export class ReplicaRecovery {
   };
 
   #notify(): void {
-    for (const listener of this.#listeners) listener();
+    this.#waiters.check();
   }
 
   #logState(): void {

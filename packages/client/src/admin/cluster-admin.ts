@@ -11,16 +11,15 @@ import type {
   MembershipPlan,
   MembershipRequest,
   MembershipStatus,
-  NodeCalls,
   PauseResult,
   ProofStatus,
   Verification,
   WipeStatus,
 } from '@mendlog/node';
-import { untilAborted } from '@mendlog/transport/abort-signals';
+import { isTemporary } from '@mendlog/transport/waiting';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { readAny, requestAny } from './any-node.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
-import { readAny } from './read-any.ts';
 import {
   callVerification,
   type ProofOptions,
@@ -100,8 +99,10 @@ export class ClusterAdmin {
   /** Returns the members, the nodes that wait to be added, and the change in progress. */
   async status(options: ChangeOptions = {}): Promise<MembershipStatus> {
     const signal = signalOf('cluster.status', options);
-    return await untilAborted(signal, () =>
-      this.#pool.read('', ({ call }) => call.membership.status.query(undefined, { signal }), signal),
+    return await readAny(
+      this.#pool,
+      ({ membership }) => membership.status.query(undefined, { signal }),
+      signal,
     );
   }
 
@@ -128,8 +129,10 @@ export class ClusterAdmin {
    */
   async abort(options: ChangeOptions = {}): Promise<MembershipStatus> {
     const signal = signalOf('cluster.abort', options);
-    return await untilAborted(signal, () =>
-      this.#pool.request('', ({ call }) => call.membership.abort.mutate(undefined, { signal })),
+    return await requestAny(
+      this.#pool,
+      ({ membership }) => membership.abort.mutate(undefined, { signal }),
+      signal,
     );
   }
 
@@ -160,7 +163,11 @@ export class ClusterAdmin {
    */
   async acknowledgeLoss(id: string, options: ChangeOptions = {}): Promise<AcknowledgedLoss> {
     const signal = signalOf('cluster.acknowledgeLoss', options);
-    return await this.#control(({ healing }) => healing.acknowledgeLoss.mutate({ id }, { signal }), signal);
+    return await requestAny(
+      this.#pool,
+      ({ healing }) => healing.acknowledgeLoss.mutate({ id }, { signal }),
+      signal,
+    );
   }
 
   /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */
@@ -228,9 +235,7 @@ export class ClusterAdmin {
   /** Returns the limit on the record bytes that a node receives per second from hints and repairs. */
   async healingLimit(options: ChangeOptions = {}): Promise<HealingLimit> {
     const signal = signalOf('cluster.healingLimit', options);
-    return await untilAborted(signal, () =>
-      this.#pool.read('', ({ call }) => call.healing.limit.query(undefined, { signal }), signal),
-    );
+    return await readAny(this.#pool, ({ healing }) => healing.limit.query(undefined, { signal }), signal);
   }
 
   /**
@@ -243,8 +248,10 @@ export class ClusterAdmin {
     options: ChangeOptions = {},
   ): Promise<HealingLimit> {
     const signal = signalOf('cluster.setHealingLimit', options);
-    return await untilAborted(signal, () =>
-      this.#pool.request('', ({ call }) => call.healing.setLimit.mutate({ bytesPerSecondMax }, { signal })),
+    return await requestAny(
+      this.#pool,
+      ({ healing }) => healing.setLimit.mutate({ bytesPerSecondMax }, { signal }),
+      signal,
     );
   }
 
@@ -254,14 +261,16 @@ export class ClusterAdmin {
     checkNames('a membership change', options, OPTION_NAMES);
     const { signal, onProgress: _, ...change } = options;
     const input = { ...structuredClone(change), dryRun };
-    return await untilAborted(signal, () =>
-      this.#pool.request('', ({ call }) => call.membership.change.mutate(input, { signal })),
+    return await requestAny(
+      this.#pool,
+      ({ membership }) => membership.change.mutate(input, { signal }),
+      signal,
     );
   }
 
   async #controlRepair(action: 'pause' | 'resume', options: ChangeOptions): Promise<PauseResult> {
     const signal = signalOf(`${action}Repair`, options);
-    return await this.#control(({ jobs }) => jobs[action].mutate({}, { signal }), signal);
+    return await requestAny(this.#pool, ({ jobs }) => jobs[action].mutate({}, { signal }), signal);
   }
 
   async #controlJob(
@@ -273,22 +282,14 @@ export class ClusterAdmin {
     // Without an ID, the call would apply to all jobs.
     if (typeof jobId !== 'string')
       throw new MendlogError('BAD_REQUEST', `${action}Job needs the ID of a job`);
-    await this.#control<unknown>(({ jobs }) => jobs[action].mutate({ jobId }, { signal }), signal);
-  }
-
-  #control<Result>(
-    send: (call: NodeCalls) => Promise<Result>,
-    signal: AbortSignal | undefined,
-  ): Promise<Result> {
-    return untilAborted(signal, () => this.#pool.request('', ({ call }) => send(call)));
+    await requestAny<unknown>(this.#pool, ({ jobs }) => jobs[action].mutate({ jobId }, { signal }), signal);
   }
 
   async #wait(id: number, { signal, onProgress }: WaitOptions): Promise<MembershipStatus> {
     const { runtime } = this.#pool;
     for (let heardMs = runtime.now(); ; await runtime.pause(POLL_MS, signal)) {
       const status = await this.status({ signal }).catch((thrown: unknown) => {
-        const { code, retryable } = toMendlogError(thrown);
-        const isTransient = (retryable && code !== 'CLOSED') || code === 'CONNECTION_LOST';
+        const isTransient = isTemporary(toMendlogError(thrown));
         if (signal?.aborted || !isTransient || runtime.now() > heardMs + PATIENCE_MS) throw thrown;
       });
       if (status === undefined) continue;

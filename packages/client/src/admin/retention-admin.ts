@@ -3,8 +3,8 @@
 import { checkNames, namesOf } from '@mendlog/core';
 import type { RetentionRule, RuleLimits } from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
-import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { readAny, requestAny } from './any-node.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
 
 /** The limits of a retention rule. */
@@ -24,8 +24,10 @@ export class RetentionAdmin {
   /** Lists the rules that this client may see, ordered by pattern. */
   async list(options: ChangeOptions = {}): Promise<RetentionRule[]> {
     const signal = signalOf('retention.list', options);
-    const { rules } = await untilAborted(signal, () =>
-      this.#pool.read('', ({ call }) => call.retention.list.query(undefined, { signal }), signal),
+    const { rules } = await readAny(
+      this.#pool,
+      ({ retention }) => retention.list.query(undefined, { signal }),
+      signal,
     );
     return rules;
   }
@@ -37,12 +39,10 @@ export class RetentionAdmin {
   async preview(pattern: string, options: RuleOptions = {}): Promise<RetentionPreview> {
     checkNames('retention.preview', options, OPTION_NAMES);
     const { signal, ...limits } = options;
-    return await untilAborted(signal, () =>
-      this.#pool.read(
-        '',
-        ({ call }) => call.retention.preview.query({ pattern, ...limits }, { signal }),
-        signal,
-      ),
+    return await readAny(
+      this.#pool,
+      ({ retention }) => retention.preview.query({ pattern, ...limits }, { signal }),
+      signal,
     );
   }
 
@@ -54,16 +54,16 @@ export class RetentionAdmin {
   async set(pattern: string, options: RuleOptions): Promise<RetentionRule> {
     checkNames('retention.set', options, OPTION_NAMES);
     const { signal, ...limits } = options;
-    return await untilAborted(signal, () =>
-      this.#pool.request('', ({ call }) => call.retention.set.mutate({ pattern, ...limits }, { signal })),
+    return await requestAny(
+      this.#pool,
+      ({ retention }) => retention.set.mutate({ pattern, ...limits }, { signal }),
+      signal,
     );
   }
 
   /** Removes the rule with this pattern. Rejects like `set()`, or with NOT_FOUND. */
   async remove(pattern: string, options: ChangeOptions = {}): Promise<void> {
     const signal = signalOf('retention.remove', options);
-    await untilAborted(signal, () =>
-      this.#pool.request('', ({ call }) => call.retention.remove.mutate({ pattern }, { signal })),
-    );
+    await requestAny(this.#pool, ({ retention }) => retention.remove.mutate({ pattern }, { signal }), signal);
   }
 }

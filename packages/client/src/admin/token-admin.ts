@@ -1,8 +1,9 @@
 /** Creates, lists and revokes access tokens through any node. */
+
 import { MendlogError, namesOf } from '@mendlog/core';
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
-import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
+import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { requestAny } from './any-node.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
 
 /**
@@ -56,7 +57,7 @@ export class TokenAdmin {
     this.#pool = pool;
   }
 
-  create(name: string, { signal, expiresAt, ...options }: CreateTokenOptions): Promise<CreatedToken> {
+  async create(name: string, { signal, expiresAt, ...options }: CreateTokenOptions): Promise<CreatedToken> {
     // An undefined prefix would not be sent, and most likely comes from a user who has no tenant.
     if ('prefix' in options && options.prefix === undefined)
       throw new MendlogError(
@@ -68,29 +69,29 @@ export class TokenAdmin {
       ...options,
       ...(expiresAt === undefined ? {} : { expiresAt: expiresAt.getTime() }),
     };
-    return untilAborted(signal, async () => {
-      const { token, ...fields } = await this.#request((calls) => calls.create.mutate(input, { signal }));
-      return { ...dated(fields), token };
-    });
+    const created = await requestAny(
+      this.#pool,
+      ({ tokens }) => tokens.create.mutate(input, { signal }),
+      signal,
+    );
+    return { ...dated(created), token: created.token };
   }
 
   async list(options: ChangeOptions): Promise<Token[]> {
     const signal = signalOf('tokens', options);
-    return await untilAborted(signal, async () => {
-      const { tokens } = await this.#request((calls) => calls.list.query(undefined, { signal }));
-      return tokens.map(dated);
-    });
+    const list = await requestAny(
+      this.#pool,
+      ({ tokens }) => tokens.list.query(undefined, { signal }),
+      signal,
+    );
+    return list.tokens.map(dated);
   }
 
   async revoke(id: string, options: ChangeOptions): Promise<RevokedToken> {
     const signal = signalOf('revokeToken', options);
-    return await untilAborted(signal, async () =>
-      dated(await this.#request((calls) => calls.revoke.mutate({ id }, { signal }))),
+    return dated(
+      await requestAny(this.#pool, ({ tokens }) => tokens.revoke.mutate({ id }, { signal }), signal),
     );
-  }
-
-  #request<Result>(send: (calls: NodeConnection['call']['tokens']) => Promise<Result>): Promise<Result> {
-    return this.#pool.request('', ({ call }) => send(call.tokens));
   }
 }
 

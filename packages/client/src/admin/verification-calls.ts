@@ -4,8 +4,8 @@
  */
 import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { readAny } from './any-node.ts';
 import type { ChangeOptions } from './partition-options.ts';
-import { readAny } from './read-any.ts';
 
 interface VerificationSelection extends ChangeOptions {
   /** Restricts the call to this partition. Defaults to all partitions. */

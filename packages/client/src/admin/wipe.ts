@@ -2,8 +2,8 @@
 import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import type { WipeStatus } from '@mendlog/node';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { readAny } from './any-node.ts';
 import type { ChangeOptions } from './partition-options.ts';
-import { readAny } from './read-any.ts';
 
 /** The options of `client.cluster.wipe()`. */
 export interface WipeOptions extends ChangeOptions {

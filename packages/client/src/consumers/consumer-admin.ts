@@ -6,7 +6,7 @@ import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { type ChangeOptions, signalOf } from '../admin/partition-options.ts';
 import { POSITION_WORDS, timeOf } from '../call-options.ts';
-import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 
 /** The state of a named consumer of a partition. */
 export interface Consumer {
@@ -67,15 +67,7 @@ export class ConsumerAdmin {
     const { to, signal } = options;
     const place = typeof to === 'string' ? to : new Date(timeOf('to', to, POSITION_WORDS)).toISOString();
     const input = { partitionId: partition, name, to: place };
-    return await untilAborted(signal, async () =>
-      consumerOf(
-        await this.#pool.request(
-          CONSUMERS_PARTITION,
-          ({ call }) => call.consumers.reset.mutate(input, { signal }),
-          isUnavailable,
-        ),
-      ),
-    );
+    return consumerOf(await this.#change(({ reset }) => reset.mutate(input, { signal }), signal));
   }
 
   /**
@@ -90,13 +82,7 @@ export class ConsumerAdmin {
     checkNames('consumers.restrict', options, new Set(['tokens', 'signal']));
     const { tokens, signal } = options;
     const input = { partitionId: partition, name, tokens: structuredClone(tokens) };
-    await untilAborted(signal, () =>
-      this.#pool.request(
-        CONSUMERS_PARTITION,
-        ({ call }) => call.consumers.restrict.mutate(input, { signal }),
-        isUnavailable,
-      ),
-    );
+    await this.#change(({ restrict }) => restrict.mutate(input, { signal }), signal);
   }
 
   /**
@@ -106,12 +92,15 @@ export class ConsumerAdmin {
   async remove(partition: string, name: string, options: ChangeOptions = {}): Promise<void> {
     const signal = signalOf('consumers.remove', options);
     const input = { partitionId: partition, name };
-    await untilAborted(signal, () =>
-      this.#pool.request(
-        CONSUMERS_PARTITION,
-        ({ call }) => call.consumers.remove.mutate(input, { signal }),
-        isUnavailable,
-      ),
+    await this.#change(({ remove }) => remove.mutate(input, { signal }), signal);
+  }
+
+  #change<Result>(
+    send: (calls: NodeConnection['call']['consumers']) => Promise<Result>,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    return untilAborted(signal, () =>
+      this.#pool.request(CONSUMERS_PARTITION, ({ call }) => send(call.consumers), isUnavailable),
     );
   }
 }

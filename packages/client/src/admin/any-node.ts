@@ -10,3 +10,12 @@ export function readAny<Result>(
 ): Promise<Result> {
   return untilAborted(signal, () => pool.read('', ({ call }) => send(call), signal));
 }
+
+/** Like readAny(), for a call that is repeated only if its node has refused it because it is shutting down. */
+export function requestAny<Result>(
+  pool: NodePool,
+  send: (call: NodeCalls) => Promise<Result>,
+  signal: AbortSignal | undefined,
+): Promise<Result> {
+  return untilAborted(signal, () => pool.request('', ({ call }) => send(call)));
+}

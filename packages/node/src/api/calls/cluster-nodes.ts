@@ -31,7 +31,7 @@ export class Nodes<More = unknown> {
       peers.fitness.coordinatorAmong(this.#placement.replicaSet(partition)) ??
       peers.firstAlive(peers.nodeIds);
     if (coordinator !== undefined) return coordinator;
-    throw this.#noneReached();
+    throw noneReached(peers);
   }
 
   /** Calls the partition's coordinator, or the next if that one is shutting down. */
@@ -80,26 +80,39 @@ export class Nodes<More = unknown> {
   }
 
   /** Sends a call to every node and collects the responses. Rejects with UNAVAILABLE if no node responds. */
-  async callAll<Result>(send: (call: ReplicaCalls & More) => Promise<Result>): Promise<AllResponses<Result>> {
-    const unreachable: string[] = [];
-    const results = await Promise.all(
-      this.peers.nodeIds.map(async (nodeId) => {
-        try {
-          return [await send(this.callTo(nodeId))];
-        } catch (thrown) {
-          unlessUnreachable(thrown);
-          unreachable.push(nodeId);
-          return [];
-        }
-      }),
-    );
-    const responses = results.flat();
-    if (responses.length === 0) throw this.#noneReached();
-    return { responses, ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
+  callAll<Result>(send: (call: ReplicaCalls & More) => Promise<Result>): Promise<AllResponses<Result>> {
+    return callAllNodes(this.peers, (nodeId) => send(this.callTo(nodeId)), unlessUnreachable);
   }
+}
 
-  #noneReached(): MendlogError {
-    const { nodeIds } = this.peers;
-    return new MendlogError('UNAVAILABLE', 'no node can be reached', { details: { missing: nodeIds } });
-  }
+/** Sends a request to each node. `excuse` rethrows the errors that fail the whole call, and by default none does. */
+export async function callEachNode<Result>(
+  { nodeIds }: Pick<Peers, 'nodeIds'>,
+  send: (nodeId: string) => Promise<Result>,
+  excuse = (_thrown: unknown): void => {},
+): Promise<AllResponses<Result>> {
+  const unreachable: string[] = [];
+  const results = await Promise.all(
+    nodeIds.map(async (nodeId) => {
+      try {
+        return [await send(nodeId)];
+      } catch (thrown) {
+        excuse(thrown);
+        unreachable.push(nodeId);
+        return [];
+      }
+    }),
+  );
+  return { responses: results.flat(), ...(unreachable.length > 0 && { unreachable: unreachable.sort() }) };
+}
+
+/** Like callEachNode(), but rejects with UNAVAILABLE if no node responds. */
+export const callAllNodes: typeof callEachNode = async (peers, send, excuse) => {
+  const all = await callEachNode(peers, send, excuse);
+  if (all.responses.length === 0) throw noneReached(peers);
+  return all;
+};
+
+export function noneReached({ nodeIds }: Pick<Peers, 'nodeIds'>): MendlogError {
+  return new MendlogError('UNAVAILABLE', 'no node can be reached', { details: { missing: nodeIds } });
 }

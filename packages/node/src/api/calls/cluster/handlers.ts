@@ -17,7 +17,7 @@ import { mergeMetricsTexts } from '../../metrics/merge-text.ts';
 import { gaugeBy, type Metric, metricsText } from '../../metrics/metric-text.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import { limitGauges } from '../../metrics/process-metrics.ts';
-import type { Nodes } from '../cluster-nodes.ts';
+import { callEachNode, type Nodes } from '../cluster-nodes.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import { type HealthSources, healthOf } from './health.ts';
 import type { ClusterActivity, cluster, Disks, Layout, Summary } from './procedures.ts';
@@ -114,21 +114,12 @@ export function clusterOnGateway(
 
 /** Collects the recent activity of all nodes, on a node or a gateway. */
 async function activityOf(peers: Peers<ReplicaCalls>, own?: () => NodeActivity): Promise<ClusterActivity> {
-  const unreachable: string[] = [];
-  const nodes = await Promise.all(
-    peers.nodeIds.map(async (id) => {
-      if (id === peers.self && own !== undefined) return [own()];
-      try {
-        return [
-          await peers.connectionTo(id).call.peer.history.query(undefined, { timeoutMs: ACTIVITY_TIMEOUT_MS }),
-        ];
-      } catch {
-        unreachable.push(id);
-        return [];
-      }
-    }),
+  const { responses, ...rest } = await callEachNode(peers, async (id) =>
+    id === peers.self && own !== undefined
+      ? own()
+      : await peers.connectionTo(id).call.peer.history.query(undefined, { timeoutMs: ACTIVITY_TIMEOUT_MS }),
   );
-  return { nodes: nodes.flat(), ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
+  return { nodes: responses, ...rest };
 }
 
 async function disksOf(

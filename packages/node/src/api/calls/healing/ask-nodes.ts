@@ -1,6 +1,7 @@
 /** Requests healing history data from all nodes, and lists the nodes that do not respond in time. */
-import { MendlogError } from '@mendlog/core';
+
 import type { PeerCalls, Peers } from '../../../peers/peer-heartbeats.ts';
+import { noneReached } from '../cluster-nodes.ts';
 import type { HealingHistory } from './history-shapes.ts';
 
 export type Missing = HealingHistory['missing'];
@@ -28,7 +29,5 @@ export async function askNodes<Response>(
   };
   const missing = (await Promise.all(peers.nodeIds.filter((node) => !responses.has(node)).map(ask))).flat();
   if (responses.size > 0) return { responses, missing };
-  throw new MendlogError('UNAVAILABLE', 'no node can be reached', {
-    details: { missing: peers.nodeIds },
-  });
+  throw noneReached(peers);
 }

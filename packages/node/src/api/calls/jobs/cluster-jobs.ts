@@ -8,7 +8,7 @@ import type { ClusterPause } from '../../../protocol/heartbeat-messages.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import { isInterruption } from '../../../repair/copying/interruption.ts';
 import type { Replica } from '../../../replica/replica-lifecycle.ts';
-import type { AllResponses } from '../cluster-nodes.ts';
+import { callAllNodes } from '../cluster-nodes.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import { jobsPage, mergedPages } from './job-pages.ts';
 import type { Jobs, JobsQuery, jobs, PauseResult } from './procedures.ts';
@@ -33,27 +33,14 @@ export function clusterJobs(
   const jobsOf = (nodeId: string): NodeJobs =>
     replica !== undefined && nodeId === peers.self ? ownJobs(replica) : peerJobs(peers, nodeId);
 
-  async function onAll<Result>(
-    send: (node: NodeJobs) => Promise<Result>,
-    isAbsence = isSilence,
-  ): Promise<AllResponses<Result>> {
-    const responses: Result[] = [];
-    const missing: string[] = [];
-    await Promise.all(
-      peers.nodeIds.map(async (nodeId) => {
-        try {
-          responses.push(await send(jobsOf(nodeId)));
-        } catch (thrown) {
-          if (!isAbsence(toMendlogError(thrown))) throw thrown;
-          missing.push(nodeId);
-        }
-      }),
+  const onAll = <Result>(send: (node: NodeJobs) => Promise<Result>, isAbsence = isSilence) =>
+    callAllNodes(
+      peers,
+      (nodeId) => send(jobsOf(nodeId)),
+      (thrown) => {
+        if (!isAbsence(toMendlogError(thrown))) throw thrown;
+      },
     );
-    missing.sort();
-    if (responses.length === 0)
-      throw new MendlogError('UNAVAILABLE', 'no node can be reached', { details: { missing } });
-    return { responses, ...(missing.length > 0 && { unreachable: missing }) };
-  }
 
   /**
    * Sends a request about a job to all nodes, because only the node that runs the job knows its ID. Resolves as soon as

@@ -54,7 +54,8 @@ export function callsOver<Calls extends object>(send: SendCall, defaultTimeoutMs
       const { timeoutMs = defaultTimeoutMs, traceparent, lane, mayAbandon } = options;
       const call = { type, path, input, timeoutMs, traceparent, lane, mayAbandon };
       try {
-        sendUntilAborted(send, call, { resolve, reject }, options.signal);
+        if (options.signal === undefined) send(call, { resolve, reject });
+        else sendUntilAborted(send, call, { resolve, reject }, options.signal);
       } catch (error) {
         reject(toMendlogError(error));
       }
@@ -140,21 +141,17 @@ export interface SentCall {
 /** Sends a call. If it throws, nothing was sent. The outcome is never delivered synchronously. */
 export type SendCall = (call: OutgoingCall, outcome: Outcome) => SentCall;
 
-/** Like `send`, but an abort rejects the call with CONNECTION_LOST. Throws if already aborted. */
+/** Like `send`, for a call with one response. An abort rejects it with CONNECTION_LOST. Throws if already aborted. */
 function sendUntilAborted(
   send: SendCall,
   call: OutgoingCall,
-  outcome: Outcome,
-  signal: Cancellation | undefined,
-): SentCall {
-  // Fast path: most calls have no signal.
-  if (signal === undefined) return send(call, outcome);
+  { resolve, reject }: Outcome,
+  signal: Cancellation,
+): void {
   const { path } = call;
   if (signal.aborted) throw new MendlogError('CONNECTION_LOST', `${path} was aborted before it was sent`);
   const forget = () => signal.removeEventListener('abort', abort);
-  const { resolve, reject, onItem } = outcome;
   const sent = send(call, {
-    onItem,
     resolve(data) {
       forget();
       resolve(data);
@@ -164,16 +161,12 @@ function sendUntilAborted(
       reject(error);
     },
   });
-  const cancel = () => {
+  const abort = () => {
     forget();
     sent.cancel();
-  };
-  const abort = () => {
-    cancel();
     const { reason } = signal;
     const why = reason instanceof NodeSilence ? `${reason.message} during` : 'the caller aborted';
     reject(new MendlogError('CONNECTION_LOST', `${why} ${path}`));
   };
   signal.addEventListener('abort', abort);
-  return { cancel, grant: (bytes) => sent.grant(bytes) };
 }

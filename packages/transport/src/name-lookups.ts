@@ -67,9 +67,7 @@ export class NameLookups {
   }
 
   #nameOf(hostname: string): Name {
-    const name = this.#names.get(hostname) ?? { addresses: [], hasTimedOut: false, waiters: undefined };
-    this.#names.set(hostname, name);
-    return name;
+    return this.#names.getOrInsert(hostname, { addresses: [], hasTimedOut: false, waiters: undefined });
   }
 
   /** Runs one lookup, stores its result and notifies the waiters. Never rejects. */

@@ -111,8 +111,7 @@ export class WriteTracker {
     const { version } = await sendWithRetries(RETRIES, () =>
       this.#client.partition(partition, { codec: bytesCodec }).append(line),
     );
-    const lines = this.#acknowledged.get(partition) ?? new Map<string, Uint8Array>();
-    this.#acknowledged.set(partition, lines.set(version, line));
+    this.#acknowledged.getOrInsertComputed(partition, () => new Map()).set(version, line);
     this.#acknowledgedCount++;
   }
 }

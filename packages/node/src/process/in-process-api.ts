@@ -4,7 +4,7 @@ import type { PackedGroup } from '@mendlog/core';
 import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
 import type { Health, Layout, Summary } from '../api/calls/cluster/procedures.ts';
 import { valid } from '../api/calls/error-shape.ts';
-import type { HintStats, HintsPage } from '../api/calls/hints/procedures.ts';
+import type { HintStats } from '../api/calls/hints/procedures.ts';
 import {
   type Jobs,
   type JobsQuery,
@@ -68,7 +68,6 @@ export interface Service extends Omit<RecordService, 'tails'> {
   merkleCompare(partition: string, node1Url: string, node2Url: string): Promise<MerkleComparison>;
 
   hintStats(): Promise<HintStats>;
-  hintsPending(page: Page): Promise<HintsPage>;
   dropHints(target: string | undefined, fraction: number): Promise<number>;
 
   jobs(query: JobsQuery): Promise<Jobs>;
@@ -121,7 +120,6 @@ export function serviceOf(
     merkleCompare: async (partitionId, node1Url, node2Url) =>
       merkle.compare({ partitionId, node1Url, node2Url }, caller),
     hintStats: async () => hints.stats(undefined, caller),
-    hintsPending: async (page) => hints.pending(page, caller),
     dropHints: async (target, fraction) => (await hints.drop({ target, fraction }, caller)).dropped,
     jobs: async (query) => antiEntropy.jobs(query, caller),
     trigger: async (request) => (await antiEntropy.trigger(request, caller)).jobIds,

@@ -204,13 +204,6 @@ export const SettingsPatchShape = z.strictObject({
     .nullish(),
 });
 
-/** A position in the order in which records arrived at one store. */
-export const ArrivalShape = z.object({
-  storeId: z.string().min(1).max(100),
-  arrival: Counter,
-  ordinal: z.int().min(0).max(0xffff),
-});
-
 /** The position of a reader. See `Cursor`. */
 export const CursorShape = z.object({
   counter: Counter,

@@ -80,7 +80,7 @@ async function saveCluster(
   const previous = new Map(last?.partitions.map((partition) => [partition.name, partition]));
 
   const tokens = await validTokens(calls);
-  const rules = (await rulesOf(calls)) ?? [];
+  const rules = await rulesOf(calls);
   const markers = new RestoreMarkers(client, calls);
   await markers.expectNoRestore();
   const own = await foundersOf(calls);

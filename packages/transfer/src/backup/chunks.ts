@@ -58,10 +58,7 @@ export class ChunkWriter {
     this.#generation = generation;
     this.#inherited = new Set(inherited.map(({ sha256 }) => sha256));
     for (const { bytes, generation: earlier = 0 } of inherited)
-      this.#generationsBySize.set(
-        bytes,
-        (this.#generationsBySize.get(bytes) ?? new Set<number>()).add(earlier),
-      );
+      this.#generationsBySize.getOrInsert(bytes, new Set()).add(earlier);
   }
 
   has({ sha256, bytes }: Chunk): boolean {

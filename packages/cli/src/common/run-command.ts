@@ -3,7 +3,8 @@ import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { safeText } from '../terminal/terminal-text.ts';
 import { Interrupted, outputFailure, untilSignal } from './signals.ts';
 
-export type CommandRun = (signal: AbortSignal) => Promise<number>;
+/** Resolves to the exit status, or to nothing for 0. */
+export type CommandRun = (signal: AbortSignal) => Promise<number> | Promise<void>;
 
 export interface Ending {
   /** Returns the exit status for an error. Defaults to 1. */
@@ -15,7 +16,7 @@ export interface Ending {
 export async function run(command: CommandRun, { statusOf, unreadStatus }: Ending = {}): Promise<void> {
   const signal = untilSignal();
   try {
-    process.exitCode = await command(signal);
+    process.exitCode = (await command(signal)) ?? 0;
     const { errored } = process.stdout;
     if (errored) throw outputFailure('standard output', errored);
   } catch (thrown) {

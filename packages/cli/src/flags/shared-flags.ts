@@ -49,7 +49,7 @@ export function examples(...lines: readonly string[]): string {
 
 /** Runs a cluster command and sets its exit status, which is 0 if the reader closes the pipe early, as `head` does. */
 export function exec(command: CommandRun): Promise<void> {
-  return run((signal) => command(signal).catch(namingTokenSource), {
+  return run(async (signal) => (await command(signal).catch(namingTokenSource)) ?? 0, {
     statusOf: exitStatusOf,
     unreadStatus: 0,
   });

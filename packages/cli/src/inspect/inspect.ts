@@ -27,11 +27,7 @@ type Source = Sample & ReadingOptions & { readonly kind: 'file' | 'partition' };
 const STORED_TRACES_HINT =
   'the lines of stack traces are stored as separate records; read them with mendlog query -A 20, and give append --multiline auto from now on';
 
-export async function runInspect(
-  name: string,
-  options: InspectOptions,
-  signal: AbortSignal,
-): Promise<number> {
+export async function runInspect(name: string, options: InspectOptions, signal: AbortSignal): Promise<void> {
   const tried = formatOf(options);
   // Validate the flags, so that a mistake is reported before anything is read.
   readingOf({ timeZone: options.timeZone, logFormat: tried });
@@ -66,7 +62,6 @@ export async function runInspect(
     : linesOf(source, findings);
   process.stdout.write(`${lines.join('\n')}\n`);
   if (!options.json) for (const hint of hints) process.stderr.write(`${hint}\n`);
-  return 0;
 }
 
 function isFile(name: string): boolean {

@@ -8,7 +8,7 @@ import { type FolderOptions, storeOptionsOf } from './stopped-node.ts';
 export async function runMigrate(
   options: FolderOptions & { readonly to?: string },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const store = storeOptionsOf(options);
   const to = options.to === undefined ? undefined : resolve(options.to);
   const isMigrated = await migrateStore({ ...store, to, signal });
@@ -21,5 +21,4 @@ export async function runMigrate(
   const aside = damagedPlaces(store.dataDir).length > 0 ? ', except for set-aside, which was not copied' : '';
   const next = to === undefined ? '' : `: start the node there, then remove ${store.dataDir}${aside}`;
   process.stdout.write(`${folder} has store format ${readMeta(folder).format}${next}\n`);
-  return 0;
 }

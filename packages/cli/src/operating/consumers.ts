@@ -1,8 +1,10 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
+
 import type { Client, Consumer } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { requirePartition } from '../connection/require-partition.ts';
+import { say } from '../terminal/standard-error.ts';
 import { printRows } from '../terminal/table.ts';
 
 type Named = readonly [partition: string, name: string];
@@ -19,20 +21,19 @@ export async function runList(
   partition: string | undefined,
   options: ClusterOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const consumers = await cluster.client.consumers.list({ partition, signal });
   if (partition !== undefined && consumers.length === 0)
     await requirePartition(cluster.client.partition(partition), signal);
   printRows(consumers, COLUMNS, options);
-  return 0;
 }
 
 export async function runReset(
   [partition, name]: Named,
   options: ClusterOptions & { readonly to: 'start' | 'end' | Date; readonly create?: boolean },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const known = options.create ? undefined : await cluster.client.consumers.list({ partition, signal });
   if (known?.some((consumer) => consumer.name === name) === false)
@@ -42,22 +43,20 @@ export async function runReset(
     COLUMNS,
     options,
   );
-  return 0;
 }
 
 export async function runRestrict(
   [partition, name]: Named,
   { tokens, ...options }: ClusterOptions & { readonly tokens: readonly string[] | null },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const { client } = cluster;
   const ids = tokens && (await tokenIds(client, tokens, signal));
   await client.consumers.restrict(partition, name, { tokens: ids, signal });
   const who = ids === null ? 'any reader' : `only the tokens ${ids.join(', ')}, and with the cluster secret`;
-  process.stderr.write(`consumer ${name} of ${partition} can be run by ${who}\n`);
+  say(`consumer ${name} of ${partition} can be run by ${who}`);
   await warnIfUnknown(client, [partition, name], signal);
-  return 0;
 }
 
 /**
@@ -71,7 +70,7 @@ async function tokenIds(client: Client, given: readonly string[], signal: AbortS
     if (only !== undefined && other === undefined) return only.id;
     const problem = `${text} is not exactly one of the valid tokens that "mendlog token" lists`;
     if (!/^[0-9a-f]{12}$/.test(text)) throw new MendlogError('BAD_REQUEST', problem);
-    process.stderr.write(`warning: ${problem}\n`);
+    say(`warning: ${problem}`);
     return text;
   });
 }
@@ -84,16 +83,15 @@ export async function warnIfUnknown(
 ): Promise<void> {
   const known = await client.consumers.list({ partition, signal }).catch(() => undefined);
   if (known?.some((consumer) => consumer.name === name) === false)
-    process.stderr.write(`warning: ${partition} has no consumer ${name} yet\n`);
+    say(`warning: ${partition} has no consumer ${name} yet`);
 }
 
 export async function runRemove(
   [partition, name]: Named,
   options: ClusterOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   await cluster.client.consumers.remove(partition, name, { signal });
-  process.stderr.write(`consumer ${name} of ${partition} removed\n`);
-  return 0;
+  say(`consumer ${name} of ${partition} removed`);
 }

@@ -23,6 +23,7 @@ import {
 import { covers } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
 import { findUnreadable, reapplyReceipts, type UnreadableRecords } from '@mendlog/transfer';
+import { requirePartition } from '../connection/require-partition.ts';
 import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
 import { counted } from '../terminal/format-numbers.ts';
 import { warn } from '../terminal/standard-error.ts';
@@ -105,8 +106,7 @@ export function versionsOf(name: string, versions: readonly string[]): EraseTarg
   return {
     async preview(client, signal) {
       const partition = client.partition(name, { codec: bytesCodec });
-      if ((await partition.details({ signal })) === undefined)
-        throw new MendlogError('NOT_FOUND', `there is no partition ${name}`);
+      await requirePartition(partition, signal);
       const { erased, notFound } = await partition.erase(versions, { dryRun: true, signal });
       await expectErased(client, [name, notFound], signal);
       warn(`Found ${counted(erased.length, 'appended record')}.`);
@@ -135,8 +135,7 @@ export function unreadableIn(name: string): EraseTarget {
   const erasedBefore = new Set<string>();
   return {
     async preview(client, signal) {
-      if ((await client.partition(name).details({ signal })) === undefined)
-        throw new MendlogError('NOT_FOUND', `there is no partition ${name}`);
+      await requirePartition(client.partition(name), signal);
       found = await findUnreadable(client, name, { signal });
       const { length } = found.versions;
       warn(`Found ${counted(length, 'record')} of which no replica has an intact copy.`);

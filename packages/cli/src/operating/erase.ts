@@ -16,6 +16,7 @@ import { expectConfirmation } from '../terminal/confirm-prompt.ts';
 import { counted } from '../terminal/format-numbers.ts';
 import { Progress } from '../terminal/progress.ts';
 import { warn } from '../terminal/standard-error.ts';
+import { printResult } from '../terminal/table.ts';
 import {
   type Erased,
   type EraseTarget,
@@ -60,8 +61,10 @@ export async function runErase(
   if (!options.yes) await expectConfirmation('Erase for good? [y/N] ', signal);
   const result = await eraseAndWipe(cluster.client, target, options, signal);
   const { erased, isComplete, isWiped } = result;
-  process.stdout.write(
-    `${json ? JSON.stringify(result) : `${counted(erased, 'record')} erased${isWiped ? ', and all nodes wiped' : ''}.`}\n`,
+  printResult(
+    result,
+    `${counted(erased, 'record')} erased${isWiped ? ', and all nodes wiped' : ''}.`,
+    options,
   );
   for (const line of remarksOn(result, options)) warn(line);
   return isComplete && (isWiped || !options.wipe) ? 0 : 1;

@@ -1,8 +1,10 @@
 /** Sends a per-node request, such as for hint counts, to all nodes: through a gateway, or to each directly. */
+
 import { MendlogError, unlessUnreachable } from '@mendlog/core';
 import type { RunningCluster } from '../connection/connect-cluster.ts';
 import { type RestCall, restCall } from '../connection/rest-call.ts';
 import { shownUrl } from '../terminal/format-numbers.ts';
+import { say } from '../terminal/standard-error.ts';
 
 interface Gathered {
   readonly unreachable?: readonly string[];
@@ -49,7 +51,5 @@ function downIn({ nodes }: RunningCluster['health']): string[] {
 /** Warns on stderr that the results are incomplete. */
 export function warnUnreachable(what: string, nodes: readonly string[] = []): void {
   if (nodes.length > 0)
-    process.stderr.write(
-      `${nodes.toSorted().join(', ')} cannot be reached: ${what} stored there are not included\n`,
-    );
+    say(`${nodes.toSorted().join(', ')} cannot be reached: ${what} stored there are not included`);
 }

@@ -7,7 +7,7 @@ interface HealingOptions extends ClusterOptions {
   readonly reset?: boolean;
 }
 
-export async function runHealing(options: HealingOptions, signal: AbortSignal): Promise<number> {
+export async function runHealing(options: HealingOptions, signal: AbortSignal): Promise<void> {
   await using running = await connectCluster(options, signal);
   const { cluster } = running.client;
   const rate = options.reset ? null : options.rate;
@@ -19,5 +19,4 @@ export async function runHealing(options: HealingOptions, signal: AbortSignal): 
     { 'bytes per second': (row) => row.bytesPerSecondMax || 'no limit', source: (row) => row.source },
     options,
   );
-  return 0;
 }

@@ -4,7 +4,7 @@ import { type ClusterOptions, connectCluster } from '../connection/connect-clust
 import { printRows } from '../terminal/table.ts';
 import { onEveryNode, warnUnreachable } from './every-node.ts';
 
-export async function runHints(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runHints(options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const { responses, unreachable } = await onEveryNode<HintStats>(cluster, '/api/hints/stats', { signal });
   const pending = new Map(cluster.health.nodes.map(({ id }) => [id, 0]));
@@ -14,5 +14,4 @@ export async function runHints(options: ClusterOptions, signal: AbortSignal): Pr
   const rows = [...pending].map(([node, hints]) => ({ node, hints }));
   printRows(rows, { node: ({ node }) => node, hints: ({ hints }) => hints }, options);
   warnUnreachable('hints', unreachable);
-  return 0;
 }

@@ -1,6 +1,8 @@
 /** `mendlog history`: lists what went wrong in the cluster, and what repaired it. */
+
 import type { HealingEntry, HealingIncident } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { say } from '../terminal/standard-error.ts';
 import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
 import { safeText } from '../terminal/terminal-text.ts';
 
@@ -32,7 +34,7 @@ export async function runHistory(
   partition: string | undefined,
   options: HistoryOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using running = await connectCluster(options, signal);
   const { since, limit } = options;
   const { incidents, hasMore, warnings } = await running.client.cluster.history({
@@ -54,6 +56,5 @@ export async function runHistory(
     );
   else printRows(incidents, INCIDENT_COLUMNS, options);
   if (hasMore) notes.push('There are older incidents: raise --limit to see them.');
-  for (const note of notes) process.stderr.write(`${safeText(note)}\n`);
-  return 0;
+  for (const note of notes) say(safeText(note));
 }

@@ -1,9 +1,11 @@
 /** `mendlog jobs`: lists, pauses, resumes and cancels repair jobs. */
+
 import type { JobStatus } from '@mendlog/core/repair';
 import type { Jobs } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { percentOf, timeInWords } from '../terminal/format-numbers.ts';
-import { printRows } from '../terminal/table.ts';
+import { say } from '../terminal/standard-error.ts';
+import { printResult, printRows } from '../terminal/table.ts';
 import { warnUnreachable } from './every-node.ts';
 import { warnIfPaused } from './paused-repair.ts';
 
@@ -14,54 +16,44 @@ export interface JobsCommandOptions extends ClusterOptions {
 
 export type ShownJob = Jobs['jobs'][number];
 
-export async function runJobs(options: JobsCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runJobs(options: JobsCommandOptions, signal: AbortSignal): Promise<void> {
   const { limit, status } = options;
   await using cluster = await connectCluster(options, signal);
   const { jobs, next, unreachable } = await cluster.client.cluster.jobs({ limit, status, signal });
   printRows(jobs, COLUMNS, options);
-  if (next !== undefined)
-    process.stderr.write('There are older jobs: raise --limit, or filter with --status.\n');
+  if (next !== undefined) say('There are older jobs: raise --limit, or filter with --status.');
   warnUnreachable('jobs', unreachable);
   warnIfPaused(cluster.health);
-  return 0;
 }
 
 export async function runPause(
   { action, jobId }: { readonly action: 'pause' | 'resume'; readonly jobId: string | undefined },
   options: ClusterOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using running = await connectCluster(options, signal);
   const { client } = running;
   if (jobId === undefined) {
     const result = await client.cluster[`${action}Repair`]({ signal });
-    print(result, `repair is ${action}d`, options);
+    printResult(result, `repair is ${action}d`, options);
     if (result.unreachable !== undefined)
-      process.stderr.write(
-        `${result.unreachable.join(', ')} cannot be reached, and will ${action} on return\n`,
-      );
+      say(`${result.unreachable.join(', ')} cannot be reached, and will ${action} on return`);
   } else {
     await client.cluster[`${action}Job`](jobId, { signal });
-    print({ paused: action === 'pause' }, `job ${jobId} is ${action}d`, options);
+    printResult({ paused: action === 'pause' }, `job ${jobId} is ${action}d`, options);
   }
   if (action === 'resume') warnIfPaused(await client.health({ signal }));
-  return 0;
 }
 
-export async function runCancel(
-  jobId: string,
-  options: ClusterOptions,
-  signal: AbortSignal,
-): Promise<number> {
+export async function runCancel(jobId: string, options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using running = await connectCluster(options, signal);
   await running.client.cluster.cancelJob(jobId, { signal });
   const text = `job ${jobId} is cancelled; if the replicas still differ, automatic repair starts again within about 5 minutes`;
-  print({ cancelled: jobId }, running.health.isRepairPaused ? `job ${jobId} is cancelled` : text, options);
-  return 0;
-}
-
-function print(result: object, text: string, { json }: ClusterOptions): void {
-  process.stdout.write(`${json ? JSON.stringify(result) : text}\n`);
+  printResult(
+    { cancelled: jobId },
+    running.health.isRepairPaused ? `job ${jobId} is cancelled` : text,
+    options,
+  );
 }
 
 /** Describes a job's progress, as in `25 % of 20000, 500/s, 30 s left`. */

@@ -1,45 +1,41 @@
 /** `mendlog losses`: lists and acknowledges losses of data. */
+
 import type { Loss, Losses } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { counted } from '../terminal/format-numbers.ts';
-import { printRows } from '../terminal/table.ts';
+import { say } from '../terminal/standard-error.ts';
+import { printResult, printRows } from '../terminal/table.ts';
 import { safeText } from '../terminal/terminal-text.ts';
 
 export async function runLosses(
   options: ClusterOptions & { readonly all?: boolean },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using running = await connectCluster(options, signal);
   const { losses: all, missing } = await running.client.cluster.losses({ signal });
   const losses = all.filter(({ status }) => options.all || status === 'lost' || status === 'recovering');
-  if (losses.length === 0)
-    process.stderr.write(`No ${options.all ? '' : 'unacknowledged '}losses were found.\n`);
+  if (losses.length === 0) say(`No ${options.all ? '' : 'unacknowledged '}losses were found.`);
   else if (options.json) printRows(losses, {}, options);
   else process.stdout.write(losses.map(detailsOf).join('\n'));
   for (const { node, reason } of missing)
-    process.stderr.write(`${node} could not be asked (${reason}), and may know of more.\n`);
-  return 0;
+    say(`${node} could not be asked (${reason}), and may know of more.`);
 }
 
 export async function runAcknowledge(
   id: string,
   options: ClusterOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using running = await connectCluster(options, signal);
   const result = await running.client.cluster.acknowledgeLoss(id, { signal });
-  process.stdout.write(`${options.json ? JSON.stringify(result) : safeText(result.loss.summary)}\n`);
+  printResult(result, safeText(result.loss.summary), options);
   for (const { node, reason } of result.missing)
-    process.stderr.write(
-      `${node} could not be asked (${reason}). If it has the same corrupt records, it will report them.\n`,
-    );
-  return 0;
+    say(`${node} could not be asked (${reason}). If it has the same corrupt records, it will report them.`);
 }
 
 /** Prints the summary and advice of each data loss on stderr, for the commands that report on the cluster. */
 export function warnOfLosses({ losses = [] }: { readonly losses?: Losses['losses'] | undefined }): void {
-  for (const { summary, advice } of losses)
-    process.stderr.write(`${safeText(summary)}\n${safeText(advice)}\n`);
+  for (const { summary, advice } of losses) say(`${safeText(summary)}\n${safeText(advice)}`);
 }
 
 function detailsOf(loss: Loss): string {

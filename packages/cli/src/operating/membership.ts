@@ -10,7 +10,7 @@ import { expectConfirmation } from '../terminal/confirm-prompt.ts';
 import { bytesInWords, counted } from '../terminal/format-numbers.ts';
 import { Progress } from '../terminal/progress.ts';
 import { say } from '../terminal/standard-error.ts';
-import { printRows } from '../terminal/table.ts';
+import { printResult, printRows } from '../terminal/table.ts';
 
 export interface ChangeCommandOptions extends ClusterOptions {
   readonly dryRun?: boolean;
@@ -34,10 +34,9 @@ const COLUMNS = {
   problem: ({ problem }: Node) => problem,
 };
 
-export async function runMembers(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runMembers(options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   printStatus(await cluster.client.cluster.status({ signal }), options);
-  return 0;
 }
 
 export async function runAbort(options: ClusterOptions, signal: AbortSignal): Promise<number> {
@@ -64,20 +63,20 @@ export async function runChange(
   change: Change,
   options: ChangeCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const { client } = cluster;
   const request = { ...change, bytesPerSecond: options.rate, signal };
   const plan = await client.cluster.plan(request);
   if (options.dryRun) {
-    process.stdout.write(`${options.json ? JSON.stringify(plan) : planText(plan)}\n`);
-    return 0;
+    printResult(plan, planText(plan), options);
+    return;
   }
   say(planText(plan));
   if (options.yes !== true) await expectConfirmation('Go ahead? [y/N] ', signal, { allowsPipedStderr: true });
   printStatus(await changeShowingProgress(client, request), options);
   const removed = [...(change.remove ?? []), ...(change.gone ?? [])];
-  if (removed.length === 0) return 0;
+  if (removed.length === 0) return;
   const { losses = [] } = await client.health();
   const hasOnlyCopy = losses.some(({ setAside }) => setAside.some(({ node }) => removed.includes(node)));
   const next = hasOnlyCopy
@@ -86,7 +85,6 @@ export async function runChange(
       ? 'and delete its data directory unless you need the writes at ONE or ANY that only it may have'
       : 'and delete its data directory';
   say(`removed ${removed.join(', ')}: stop the process, ${next}`);
-  return 0;
 }
 
 async function changeShowingProgress(client: Client, request: MembershipOptions): Promise<MembershipStatus> {

@@ -9,6 +9,7 @@ import { type ClusterOptions, connectCluster } from '../connection/connect-clust
 import { requirePartition } from '../connection/require-partition.ts';
 import { promptForLine } from '../terminal/confirm-prompt.ts';
 import { counted } from '../terminal/format-numbers.ts';
+import { say } from '../terminal/standard-error.ts';
 import { printRows } from '../terminal/table.ts';
 import { warnIfUnknown } from './consumers.ts';
 import { isLimitChangeConfirmed, type RuleCommandOptions } from './retention.ts';
@@ -39,35 +40,32 @@ export interface DropCommandOptions extends ClusterOptions {
 const REMOVAL_POLL_MS = 100;
 const REMOVAL_POLLS_MAX = 30;
 
-export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const partitions = await Array.fromAsync(cluster.client.partitions({ signal }));
   printRows(partitions, TOTALS, options);
-  return 0;
 }
 
-export async function runShow(name: string, options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runShow(name: string, options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   printDetails(await requirePartition(cluster.client.partition(name), signal), options);
-  return 0;
 }
 
 export async function runCreate(
   name: string,
   options: SettingsCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const settings = { ...settingsOf(options), replicationFactor: options.replicas, signal };
   printDetails(await cluster.client.createPartition(name, settings), options);
-  return 0;
 }
 
 export async function runUpdate(
   name: string,
   options: UpdateCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const { consistency, waitFor, timeZone, maxAge, maxRecords, maxBytes } = options;
   const logFormat = formatPatchOf(options);
   if (
@@ -84,7 +82,7 @@ export async function runUpdate(
     maxBytes: patched(maxBytes),
   };
   const before = await requirePartition(partition, signal);
-  if (!(await isLimitChangeConfirmed(cluster.client, [before, retention], options, signal))) return 0;
+  if (!(await isLimitChangeConfirmed(cluster.client, [before, retention], options, signal))) return;
   const details = await partition.update({
     consistency: patched(consistency),
     waitFor: patched(waitFor),
@@ -95,7 +93,6 @@ export async function runUpdate(
   });
   printDetails(details, options);
   if (waitFor) await warnIfUnknown(cluster.client, [name, waitFor], signal);
-  return 0;
 }
 
 export async function runTrim(
@@ -103,11 +100,10 @@ export async function runTrim(
   to: string,
   options: ClusterOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name);
   printDetails(await afterRemoval(partition, await partition.trim(to, { signal }), signal), options);
-  return 0;
 }
 
 /**
@@ -129,23 +125,18 @@ async function afterRemoval(
     details = after;
     if (after.records >= before.records && after.records <= after.head - after.trimmedTo) return after;
   }
-  process.stderr.write('the counts may still include trimmed records, which are removed in the background\n');
+  say('the counts may still include trimmed records, which are removed in the background');
   return details;
 }
 
-export async function runDrop(
-  name: string,
-  options: DropCommandOptions,
-  signal: AbortSignal,
-): Promise<number> {
+export async function runDrop(name: string, options: DropCommandOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name);
   const { records } = await requirePartition(partition, signal);
   if (options.yes !== true)
     await confirm(name, `${counted(records, 'record')} of ${name} will be permanently deleted`, signal);
   await partition.drop({ signal });
-  process.stderr.write(`${name} dropped, with ${counted(records, 'record')}\n`);
-  return 0;
+  say(`${name} dropped, with ${counted(records, 'record')}`);
 }
 
 function settingsOf({

@@ -1,4 +1,5 @@
 import type { Health } from '@mendlog/node';
+import { say } from '../terminal/standard-error.ts';
 
 /** Says on stderr that repair is paused, and how to resume it. */
 export function warnIfPaused({ isRepairPaused, nodes }: Health): void {
@@ -18,5 +19,5 @@ export function warnIfPaused({ isRepairPaused, nodes }: Health): void {
           `Repair of ${partitionId} is paused. To continue: mendlog jobs resume ${jobId}`,
       ),
   ];
-  process.stderr.write(`${lines.join('\n')}\n`);
+  say(lines.join('\n'));
 }

@@ -1,10 +1,12 @@
 /** `mendlog repair`: runs anti-entropy, waits for it, and verifies the result. */
+
 import { cursorPages, MendlogError } from '@mendlog/core';
 import type { Verification } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { requirePartition } from '../connection/require-partition.ts';
 import { restCall } from '../connection/rest-call.ts';
 import { counted } from '../terminal/format-numbers.ts';
+import { printResult } from '../terminal/table.ts';
 import { onEveryNode } from './every-node.ts';
 import type { ShownJob } from './jobs.ts';
 import { waitForJobs } from './wait-for-jobs.ts';
@@ -45,11 +47,8 @@ export async function runRepair(
   for (const { partitionId, status, error } of ended)
     if (status !== 'COMPLETED') failures.set(partitionId, error ?? status);
   const failed = failures.size;
-  if (options.json) process.stdout.write(`${JSON.stringify({ jobs: jobIds.size, failed, records })}\n`);
-  else
-    process.stdout.write(
-      `${counted(jobIds.size, 'partition')} compared, ${counted(records, 'record')} repaired\n`,
-    );
+  const text = `${counted(jobIds.size, 'partition')} compared, ${counted(records, 'record')} repaired`;
+  printResult({ jobs: jobIds.size, failed, records }, text, options);
   if (failed > 0 && verified.losses !== undefined)
     throw new MendlogError(
       'UNAVAILABLE',

@@ -46,19 +46,18 @@ const PREVIEW_COLUMNS: Columns<RetentionPreview['partitions'][number]> = {
     ].join('; '),
 };
 
-export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const rules = await cluster.client.retention.list({ signal });
   if (rules.length === 0) say('there are no retention rules');
   else printRows(rules, RULE_COLUMNS, options);
-  return 0;
 }
 
 export async function runSet(
   pattern: string,
   options: RuleCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const limits = { maxAgeMs: options.maxAge, maxTotalBytes: options.maxTotal };
   if (!hasLimits(limits))
     throw new MendlogError('BAD_REQUEST', 'specify a limit, such as --max-age 14d or --max-total 50G');
@@ -83,17 +82,16 @@ export async function runSet(
     say('They will have no size limit, and can fill the disks: to keep one, add --max-total.');
   if (before?.maxAgeMs !== undefined && limits.maxAgeMs === undefined)
     say('They will have no age limit: to keep one, add --max-age.');
-  if (!(await isConfirmed(options, signal))) return 0;
+  if (!(await isConfirmed(options, signal))) return;
   await retention.set(pattern, { ...limits, signal });
   say(`The rule for ${pattern} is set.`);
-  return 0;
 }
 
 export async function runRemove(
   pattern: string,
   options: RuleCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const { retention } = cluster.client;
   const preview = await retention.preview(pattern, { signal });
@@ -105,10 +103,9 @@ export async function runRemove(
     );
     printPreview(preview, options);
   } else say('Removing this rule deletes nothing.');
-  if (!(await isConfirmed({ yes: !isTakenOver, ...options }, signal))) return 0;
+  if (!(await isConfirmed({ yes: !isTakenOver, ...options }, signal))) return;
   await retention.remove(pattern, { signal });
   say(`The rule for ${pattern} is removed.`);
-  return 0;
 }
 
 /**

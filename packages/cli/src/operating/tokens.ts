@@ -1,9 +1,11 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
+
 import type { RevokedToken, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS, UNNAMED_TOKEN } from '@mendlog/core/cluster';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { ensureSavedToken } from '../connection/saved-token.ts';
+import { say } from '../terminal/standard-error.ts';
 import { printRows } from '../terminal/table.ts';
 import { safeJson } from '../terminal/terminal-text.ts';
 
@@ -26,7 +28,7 @@ export interface CreateCommandOptions extends ClusterOptions {
  * Creates an access token. Unless it is saved to a file, it is printed on the last line, so that a script can take it
  * with `tail -n 1`.
  */
-export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const { name = UNNAMED_TOKEN, prefix, read, append, put, administer, observe, operate } = options;
   const request = {
@@ -45,31 +47,29 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
     options.keep === undefined
       ? await cluster.client.createToken(name, request)
       : await ensureSavedToken(cluster.client, options.keep, { name, ...request });
-  if (warning !== undefined) process.stderr.write(`warning: ${warning}\n`);
+  if (warning !== undefined) say(`warning: ${warning}`);
   if (options.keep !== undefined) {
     printRows([info], COLUMNS, options);
-    return 0;
+    return;
   }
   if (options.json) {
     process.stdout.write(`${safeJson(JSON.stringify({ ...info, token }))}\n`);
-    return 0;
+    return;
   }
-  process.stderr.write(`${info.id} expires ${info.expiresAt.toISOString()}. The token is shown only once:\n`);
+  say(`${info.id} expires ${info.expiresAt.toISOString()}. The token is shown only once:`);
   process.stdout.write(`${token}\n`);
-  return 0;
 }
 
-export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   printRows(await cluster.client.tokens({ signal }), COLUMNS, options);
-  return 0;
 }
 
 export async function runRevoke(
   idOrName: string,
   options: ClusterOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const named = (await cluster.client.tokens({ signal })).filter(
     ({ id, name }) => id === idOrName || name === idOrName,
@@ -87,10 +87,9 @@ export async function runRevoke(
   printRows(revoked, COLUMNS, options);
   const unconfirmed = [...new Set(revoked.flatMap((token) => token.unconfirmed ?? []))];
   if (unconfirmed.length > 0)
-    process.stderr.write(
-      `warning: not confirmed by ${unconfirmed.join(', ')}. A node that is running but cut off accepts the token until it reconnects or its tokenLeaseMs has passed.\n`,
+    say(
+      `warning: not confirmed by ${unconfirmed.join(', ')}. A node that is running but cut off accepts the token until it reconnects or its tokenLeaseMs has passed.`,
     );
-  return 0;
 }
 
 const COLUMNS = {

@@ -6,6 +6,7 @@ import type { DeepProgress, Health, ProofStatus, Verification } from '@mendlog/n
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { bytesInWords, counted } from '../terminal/format-numbers.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
+import { say } from '../terminal/standard-error.ts';
 import { type Columns, printRows } from '../terminal/table.ts';
 import { warnOfLosses } from './losses.ts';
 import { warnIfPaused } from './paused-repair.ts';
@@ -81,7 +82,7 @@ function warnIncomplete({ nodes, partitions, losses }: Verification): void {
   const estimated = partitions.filter(({ isExact }) => !isExact).length;
   if (estimated > 0) lines.push(`The counts of ${counted(estimated, 'partition')} are estimates.`);
   if (partitions.length === LISTED_MAX) lines.push(`Only ${counted(LISTED_MAX, 'partition')} are listed.`);
-  for (const line of lines) process.stderr.write(`${line}\n`);
+  for (const line of lines) say(line);
 }
 
 function conclusionOf(
@@ -127,8 +128,6 @@ async function printTimes(
     options,
   );
   if (page.unreachable !== undefined)
-    process.stderr.write(
-      `${page.unreachable.join(', ')} cannot be reached: partitions stored only there are not listed\n`,
-    );
+    say(`${page.unreachable.join(', ')} cannot be reached: partitions stored only there are not listed`);
   return 0;
 }

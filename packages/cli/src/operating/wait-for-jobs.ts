@@ -1,6 +1,8 @@
 /** Waits for repair jobs to finish. There is no timeout: it takes as long as the repair does. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { Progress } from '../terminal/progress.ts';
+import { say } from '../terminal/standard-error.ts';
 import { progressOf, type ShownJob } from './jobs.ts';
 
 const POLL_MS = 200;
@@ -39,7 +41,7 @@ export async function waitForJobs(
     const why = `${first.partitionId} waits for ${first.waitingFor}`;
     if (nowMs - movedMs >= SILENCE_MS && why !== reported) {
       progress.clear();
-      process.stderr.write(`${why}\n`);
+      say(why);
       reported = why;
     }
     // Each response lists all jobs, so poll less often as the wait grows.

@@ -1,9 +1,12 @@
 /**
  * `mendlog wipe`: removes the bytes of erased, deleted, overwritten, trimmed and dropped values from all nodes' disks.
  */
+
 import type { Client, WipeStatus } from '@mendlog/client';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { Progress } from '../terminal/progress.ts';
+import { say } from '../terminal/standard-error.ts';
+import { printResult } from '../terminal/table.ts';
 
 export interface WipeCommandOptions extends ClusterOptions {
   readonly wait?: number;
@@ -12,16 +15,11 @@ export interface WipeCommandOptions extends ClusterOptions {
 export const UNREACHED_COPIES =
   'Older backups, exports, mirrors, snapshots and the disks of removed nodes keep their bytes.';
 
-export async function runWipe(options: WipeCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runWipe(options: WipeCommandOptions, signal: AbortSignal): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const status = await wipeWithProgress(cluster.client, options, signal);
-  process.stdout.write(
-    options.json
-      ? `${JSON.stringify(status)}\n`
-      : 'No node holds a value that was removed before the wipe began.\n',
-  );
-  process.stderr.write(`${UNREACHED_COPIES} So do the dead letters of records that were not erased.\n`);
-  return 0;
+  printResult(status, 'No node holds a value that was removed before the wipe began.', options);
+  say(`${UNREACHED_COPIES} So do the dead letters of records that were not erased.`);
 }
 
 /** Runs a wipe, and prints each wiped node and each reason for waiting once. Rejects unless the wipe completes. */
@@ -38,7 +36,7 @@ export async function wipeWithProgress(
     for (const line of lines.filter((one) => !printed.has(one))) {
       printed.add(line);
       bar.clear();
-      process.stderr.write(`${line}\n`);
+      say(line);
     }
     for (const { node, progress } of nodes)
       if (progress !== undefined) bar.showText(`wiping ${node}: ${progress.step}, ${progress.left} left`);

@@ -1,4 +1,5 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
+
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type HeadCondition } from '@mendlog/client';
@@ -13,6 +14,7 @@ import { backoffMs, MendlogError, toMendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
 import { unlessAborted } from '../common/signals.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { say } from '../terminal/standard-error.ts';
 import { appendInput, type InputOptions } from './append-input.ts';
 import type { BatchTarget } from './line-appender.ts';
 import { localZone } from './local-zone.ts';
@@ -59,9 +61,7 @@ export async function runAppend(
   );
   const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));
   if (path !== undefined && !options.json)
-    process.stderr.write(
-      `storing the name ${path} itself; to store the file's lines, use < before its name\n`,
-    );
+    say(`storing the name ${path} itself; to store the file's lines, use < before its name`);
   if (ifHead !== undefined) {
     for (const written of await partition.appendAll(given, { consistency, ifHead, signal }))
       printWritten(written, options);

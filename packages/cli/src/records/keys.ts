@@ -12,11 +12,7 @@ export interface KeysCommandOptions extends ClusterOptions, RecordFormat {
   readonly consistency?: ConsistencyLevel;
 }
 
-export async function runKeys(
-  name: string,
-  options: KeysCommandOptions,
-  signal: AbortSignal,
-): Promise<number> {
+export async function runKeys(name: string, options: KeysCommandOptions, signal: AbortSignal): Promise<void> {
   const { prefix, after, limit, consistency } = options;
   await using cluster = await connectCluster(options, signal);
   const lines = new RecordPrinter(options, signal);
@@ -28,5 +24,4 @@ export async function runKeys(
   }
   await lines.end();
   if (isEmpty) await requirePartition(partition, signal);
-  return 0;
 }

@@ -1,13 +1,13 @@
 /** The tail of a command that follows partitions for a person. It says what it has missed, and continues. */
+
 import { bytesCodec, type Client, type TailedRecord, type TailOptions } from '@mendlog/client';
+import { say } from '../terminal/standard-error.ts';
 
 const REPORTING_MISSES: Pick<TailOptions, 'onGap' | 'onLost'> = {
   onGap: ({ partition, from, to }) =>
-    process.stderr.write(
-      `records ${from} to ${to} of ${partition} were removed, and may not have been printed\n`,
-    ),
+    say(`records ${from} to ${to} of ${partition} were removed, and may not have been printed`),
   onLost: ({ partition, version }) =>
-    process.stderr.write(`record ${version} of ${partition} is corrupt on all replicas, and was skipped\n`),
+    say(`record ${version} of ${partition} is corrupt on all replicas, and was skipped`),
 };
 
 /** Returns the partition's name, unless several can match. */

@@ -1,4 +1,5 @@
 /** `mendlog put` and `mendlog delete`: one write of a key. */
+
 import { addAbortSignal } from 'node:stream';
 import {
   bytesCodec,
@@ -11,6 +12,7 @@ import { codeOf, LIMITS, MendlogError } from '@mendlog/core';
 import { isExpectedVersion } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
+import { say } from '../terminal/standard-error.ts';
 import { storedValue, type ValueFormat } from './value-format.ts';
 
 export interface WriteCommandOptions extends ClusterOptions, KeyConditions {
@@ -26,13 +28,12 @@ export async function runPut(
   [name, key, value]: readonly [name: string, key: string, value: string | undefined],
   options: PutCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const given = value === undefined ? await standardInput(signal) : Buffer.from(value);
   const stored = storedValue(given, options.format);
   await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   printWritten(await partition.put(key, stored, writeOptions(options, signal)), options);
-  return 0;
 }
 
 function writeOptions(
@@ -44,7 +45,7 @@ function writeOptions(
 
 /** Reads stdin, stopping as soon as it exceeds the value size limit. */
 async function standardInput(signal: AbortSignal): Promise<Uint8Array> {
-  if (process.stdin.isTTY) process.stderr.write('Type the value. Press Ctrl-D to finish.\n');
+  if (process.stdin.isTTY) say('Type the value. Press Ctrl-D to finish.');
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of addAbortSignal(signal, process.stdin)) {
@@ -60,12 +61,11 @@ export async function runDelete(
   key: string,
   options: WriteCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (isExpectedVersion(key)) await expectNotRecord(partition, key, signal);
   printWritten(await partition.delete(key, writeOptions(options, signal)), options);
-  return 0;
 }
 
 /** Rejects with BAD_REQUEST if the text is the version of a record, and not a key. A token may be unable to check. */

@@ -17,11 +17,7 @@ export interface ScanCommandOptions extends ClusterOptions, RecordFormat {
   readonly consistency?: ConsistencyLevel;
 }
 
-export async function runScan(
-  name: string,
-  options: ScanCommandOptions,
-  signal: AbortSignal,
-): Promise<number> {
+export async function runScan(name: string, options: ScanCommandOptions, signal: AbortSignal): Promise<void> {
   const { from, to, fromTime: fromTimeMs, toTime: toTimeMs, limit, reverse, consistency } = options;
   await using cluster = await connectCluster(options, signal);
   const lines = new RecordPrinter(options, signal);
@@ -38,7 +34,6 @@ export async function runScan(
   }
   await lines.end();
   if (count === 0) await requirePartition(partition, signal);
-  return 0;
 }
 
 /**

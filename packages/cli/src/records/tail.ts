@@ -3,6 +3,7 @@
 import { bytesCodec, type Client } from '@mendlog/client';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
+import { say } from '../terminal/standard-error.ts';
 import { newRecords, onlyName } from './new-records.ts';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.ts';
 
@@ -16,7 +17,7 @@ export async function runTail(
   names: string,
   options: TailCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const { lines: limit, follow, from } = options;
   const patterns = patternsOf(names);
   const name = onlyName(patterns);
@@ -33,7 +34,7 @@ export async function runTail(
     const last = await lastOf(client, found, { limit, signal });
     if (isOne && last.length === 0 && !(await client.partition(name).details({ signal }))) found.pop();
     if (follow && found.length === 0)
-      process.stderr.write(`there is no partition ${patterns.join(' or ')} yet; waiting for records\n`);
+      say(`there is no partition ${patterns.join(' or ')} yet; waiting for records`);
     else expectPartitions(patterns, found);
     for (const record of last) {
       if (follow) printed.add(`${record.partition} ${record.version}`);
@@ -44,7 +45,6 @@ export async function runTail(
   for await (const record of tail)
     if (!printed.has(`${record.partition} ${record.version}`)) await print(record, record.cursor);
   await lines.end();
-  return 0;
 }
 
 /** Returns the partitions that match and that the token may read. */

@@ -39,7 +39,7 @@ export async function runQuery(
   typed: string,
   options: QueryCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const { fromTime: fromTimeMs, toTime: toTimeMs, timeZone, consistency } = options;
   const { query, limit } = withContext(withTimesIn(timeZone, typed), options);
   // Plan the query before connecting, so that a mistake is reported even without a cluster.
@@ -98,7 +98,7 @@ export async function runQuery(
     for await (const hit of storedRecords(client, { ...search, isFollowing }, range))
       await printer.print(hit);
     await printer.end();
-    return 0;
+    return;
   }
   const extracted = pipeline.pipes.flatMap(addedFields).filter((name) => name !== '*');
   const lines = new RowLines(
@@ -111,7 +111,6 @@ export async function runQuery(
   if (options.csv && !options.follow) await lines.printWhole(batches);
   else for await (const rows of batches) await lines.print(rows);
   await lines.end();
-  return 0;
 }
 
 interface ContextFlags {

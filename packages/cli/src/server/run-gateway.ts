@@ -19,7 +19,7 @@ export interface GatewayCommandOptions {
   readonly stopWithStdin?: boolean;
 }
 
-export async function runGateway(options: GatewayCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runGateway(options: GatewayCommandOptions, signal: AbortSignal): Promise<void> {
   const { listen, peer, secretFile, previousSecretFile } = options;
   const config = readConfig(
     { listen, peers: peer && peersFromText(peer.join(), '--peer'), secretFile, previousSecretFile },
@@ -39,5 +39,4 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
   const urls = gateway.urls.map((url) => shownUrl(url, gatewayOptions.tls !== undefined));
   process.stdout.write(`gateway listens on ${urls.join(', ')}\n`);
   await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
-  return 0;
 }

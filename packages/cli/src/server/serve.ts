@@ -26,7 +26,7 @@ export interface ServeOptions {
   readonly stopWithStdin?: boolean;
 }
 
-export async function runServe(options: ServeOptions, signal: AbortSignal): Promise<number> {
+export async function runServe(options: ServeOptions, signal: AbortSignal): Promise<void> {
   const { id, data, listen, advertise, zone, join, peer, secretFile, previousSecretFile } = options;
   const config = readConfig(
     {
@@ -44,7 +44,7 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   );
   const nodeOptions = nodeOptionsOf(config);
   letHeapGrow();
-  if (signal.aborted) return 0;
+  if (signal.aborted) return;
   // Exit at once on a signal during a start that may take minutes. The next start resumes a store migration.
   let mayBeWaiting = (nodeOptions.startup?.waitMs ?? 0) > 0;
   signal.addEventListener('abort', () => {
@@ -61,5 +61,4 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   mayBeWaiting = false;
   process.stdout.write(`${node.id} listens on ${shownUrl(node.url, nodeOptions.tls !== undefined)}\n`);
   await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
-  return 0;
 }

@@ -61,3 +61,12 @@ export class Table {
     return isLast || text.length <= this.#widthMax ? text : `${text.slice(0, this.#widthMax - 1)}…`;
   }
 }
+
+/** Prints a command's result: as JSON with `--json`, and otherwise as `text`. */
+export function printResult(
+  result: object,
+  text: Cell,
+  { json }: { readonly json?: boolean | undefined },
+): void {
+  process.stdout.write(`${json ? JSON.stringify(result) : text}\n`);
+}

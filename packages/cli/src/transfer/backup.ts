@@ -8,7 +8,7 @@ export interface BackupCommandOptions extends FolderOptions {
   readonly to: string;
 }
 
-export async function runBackup(options: BackupCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runBackup(options: BackupCommandOptions, signal: AbortSignal): Promise<void> {
   await using node = await openInsteadOfCluster({ ...options, signal });
   warnOfSetAsideStores(node);
   const printer = new MessagePrinter(process.stderr);
@@ -19,7 +19,6 @@ export async function runBackup(options: BackupCommandOptions, signal: AbortSign
   });
   printer.clear();
   process.stdout.write(`backup of ${summaryOf(manifest)} in ${options.to}\n`);
-  return 0;
 }
 
 /** Summarises a backup as a phrase to embed in a sentence. */

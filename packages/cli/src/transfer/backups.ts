@@ -24,20 +24,19 @@ const COLUMNS: Columns<ListedBackup> = {
 export async function runListBackups(
   { from, json }: { readonly from: string; readonly json?: boolean },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const backups = await listBackups({ from, signal });
   if (backups.length === 0) throw new MendlogError('NOT_FOUND', `${from} has no backup of a cluster`);
   printRows(backups, COLUMNS, { json });
   const printer = new MessagePrinter(process.stderr);
   for (const { state, warnings } of backups)
     if (state === 'unreadable') printer.say(`warning: ${warnings.join()}`);
-  return 0;
 }
 
 export async function runPruneBackups(
   { yes, ...options }: Pick<PruneOptions, 'from' | 'keep' | 'dryRun'> & { readonly yes?: boolean },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const { stdin: input, stderr: output, stdout } = process;
   const asks = !yes && !options.dryRun;
   if (asks && !(input.isTTY && output.isTTY))
@@ -61,7 +60,6 @@ export async function runPruneBackups(
     },
   }).finally(() => printer.clear());
   stdout.write(options.dryRun ? preview(summary) : `deleted ${totals(summary)}\n`);
-  return 0;
 }
 
 function preview(plan: PruneSummary): string {

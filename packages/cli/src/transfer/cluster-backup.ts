@@ -22,14 +22,13 @@ export const TRANSFER_CLIENT = { timeoutMs: 30_000 };
 export async function runClusterBackup(
   options: ClusterOptions & Pick<ClusterBackupOptions, 'to' | 'allowIncomplete' | 'newCluster'>,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
   const { to, allowIncomplete, newCluster } = options;
   const backup = await shown((onProgress) =>
     backupCluster(cluster.client, { to, allowIncomplete, newCluster, signal, onProgress }),
   );
   process.stdout.write(`${inWords(backup)} in ${options.to}; ${bytesInWords(backup.sentBytes)} sent\n`);
-  return 0;
 }
 
 export async function runClusterRestore(
@@ -42,7 +41,7 @@ export async function runClusterRestore(
       readonly into?: string;
     },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
   const { backup: id, retention, tokens, partition, into = partition } = options;
   const common = { from, id, retention, signal };
@@ -56,17 +55,15 @@ export async function runClusterRestore(
       ? `the ${inWords(backup)}`
       : `${counted(backup.records, 'record')} into ${into} from the backup ${backup.id}`;
   process.stdout.write(`restored ${what}, made ${backup.madeAt}\n`);
-  return 0;
 }
 
 export async function runVerifyClusterBackup(
   from: string,
   { backup: id }: BackupChoice,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const backup = await shown((onProgress) => verifyClusterBackup({ from, id, signal, onProgress }));
   process.stdout.write(`the ${inWords(backup)} is intact, made ${backup.madeAt}\n`);
-  return 0;
 }
 
 /**

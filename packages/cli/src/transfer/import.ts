@@ -27,7 +27,7 @@ export async function runImport(
   path: string | undefined,
   options: ImportCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const printer = new MessagePrinter(process.stderr);
   const { partition, into, overwrite, allowExpired, keepOptions, retention, backups } = options;
   const how = {
@@ -57,7 +57,6 @@ export async function runImport(
   printer.clear();
   process.stdout.write(`${inWords(result)}\n`);
   for (const warning of result.warnings ?? []) warn(warning);
-  return 0;
 }
 
 function isArchive(path: string): boolean {

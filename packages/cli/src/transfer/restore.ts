@@ -14,7 +14,7 @@ export async function runRestore(
   from: string,
   { to, id, tokens }: RestoreCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const printer = new MessagePrinter(process.stderr);
   const { nodeId, manifest } = await restoreBackup({
     from,
@@ -27,5 +27,4 @@ export async function runRestore(
   });
   printer.clear();
   process.stdout.write(`${to} is a data folder of ${nodeId}, from the backup of ${summaryOf(manifest)}\n`);
-  return 0;
 }

@@ -17,7 +17,7 @@ export async function runVerifyBackup(
   folder: string,
   options: VerifyBackupOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const config = readConfig({ secretFile: options.secretFile }, options.config);
   const secrets = readSecretsOfData(config);
   const kernel = loadKernel();
@@ -31,7 +31,6 @@ export async function runVerifyBackup(
   printer.clear();
   // Scripts parse this line: keep its wording.
   process.stdout.write(`the backup of ${summaryOf(manifest)} is sound, made ${manifest.madeAt}\n`);
-  return 0;
 }
 
 function progressInWords(progress: VerifyProgress): string {

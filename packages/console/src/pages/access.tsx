@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { api, token as ownToken, type Responses } from '../api.ts';
 import { counted, DAY_MS, few, time } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Action, Card, Dialog, FailureNote, Form, Input, Time } from '../parts/basics.tsx';
+import { Action, Card, Dialog, FailureNote, Form, Input, Table, Time } from '../parts/basics.tsx';
 import { daysIn } from '../typed-numbers.ts';
 
 type Token = Responses['tokens']['list']['tokens'][number];
@@ -36,42 +36,37 @@ export function AccessPage() {
         <p>No tokens yet. Give each service its own, with only the permissions it needs.</p>
       )}
       {all.length > 0 && (
-        <div class="wide">
-          <table>
-            <thead>
-              <tr>
-                <th scope="col">Name</th>
-                <th scope="col">Permissions</th>
-                <th scope="col">Expires</th>
-                <th scope="col">State</th>
-                <th scope="col">
-                  <span class="unseen">Revoke</span>
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              {all.map((token) => (
-                <tr key={token.id}>
-                  <th scope="row" title={token.id}>
-                    {token.name}
-                  </th>
-                  <td>{grantsOf(token)}</td>
-                  <td>
-                    <Time at={token.expiresAt} />
-                  </td>
-                  <td>{token.state}</td>
-                  <td>
-                    {token.state === 'valid' && (
-                      <button type="button" class="danger" onClick={() => setRevoking(token)}>
-                        Revoke {token.name}
-                      </button>
-                    )}
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          head={[
+            'Name',
+            'Permissions',
+            'Expires',
+            'State',
+            <th scope="col">
+              <span class="unseen">Revoke</span>
+            </th>,
+          ]}
+        >
+          {all.map((token) => (
+            <tr key={token.id}>
+              <th scope="row" title={token.id}>
+                {token.name}
+              </th>
+              <td>{grantsOf(token)}</td>
+              <td>
+                <Time at={token.expiresAt} />
+              </td>
+              <td>{token.state}</td>
+              <td>
+                {token.state === 'valid' && (
+                  <button type="button" class="danger" onClick={() => setRevoking(token)}>
+                    Revoke {token.name}
+                  </button>
+                )}
+              </td>
+            </tr>
+          ))}
+        </Table>
       )}
       {ownToken.id() && (
         <p class="hint">

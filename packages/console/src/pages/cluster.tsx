@@ -4,7 +4,7 @@ import { bytes, duration, number } from '../format-numbers-and-times.ts';
 import { useVerification } from '../healing/verification/use-verification.ts';
 import { useLive } from '../live.ts';
 import { useObservations } from '../observations.ts';
-import { Card, FailureNote, Time } from '../parts/basics.tsx';
+import { Card, FailureNote, Table, Time } from '../parts/basics.tsx';
 import { Move } from '../parts/move.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
 import { ProblemNotes } from '../parts/problem-notes.tsx';
@@ -77,71 +77,51 @@ function Nodes({ health, history, processes, changed }: NodesProps) {
   const may = usePermissions();
   const isControlled = processes.size > 0 && may.cluster('operate');
   return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Node</th>
-            <th scope="col">State</th>
-            {isControlled && <th scope="col">Actions</th>}
-            <th scope="col" class="number">
-              Partitions
-            </th>
-            <th scope="col" class="number">
-              Records
-            </th>
-            <th scope="col" class="number">
-              CPU
-            </th>
-            <th scope="col" class="number">
-              Free disk
-            </th>
-            <th scope="col" class="number" title="At the growth of the last hour">
-              Full in
-            </th>
-            <th scope="col">Started</th>
-            <th scope="col">Version</th>
-            <th scope="col">Address</th>
+    <Table
+      head={[
+        'Node',
+        'State',
+        isControlled && 'Actions',
+        ...['Partitions', 'Records', 'CPU', 'Free disk'].map((numbers) => ({ numbers })),
+        <th scope="col" class="number" title="At the growth of the last hour">
+          Full in
+        </th>,
+        'Started',
+        'Version',
+        'Address',
+      ]}
+    >
+      {health.nodes.map(({ id, url, status, refusal, partitions, records }) => {
+        const own = history?.nodes.find(({ node }) => node === id);
+        return (
+          <tr key={id}>
+            <th scope="row">{id}</th>
+            <td>
+              <State isUp={status === 'UP'} isRefused={refusal !== undefined} process={processes.get(id)} />
+            </td>
+            {isControlled && (
+              <td>
+                <ProcessButton
+                  node={id}
+                  isRunning={processes.get(id)?.isRunning ?? false}
+                  changed={changed}
+                />
+              </td>
+            )}
+            <td class="number">{partitions === undefined ? '' : number(partitions)}</td>
+            <td class="number">{records === undefined ? '' : number(records)}</td>
+            <td class="number">{own && `${Math.round(own.cores * 100)} %`}</td>
+            <td class="number">{own?.diskFreeBytes !== undefined && bytes(own.diskFreeBytes)}</td>
+            <td class="number">
+              {own?.diskDaysLeft !== undefined && duration(own.diskDaysLeft * 86_400_000)}
+            </td>
+            <td>{own && <Time at={own.startedAt} />}</td>
+            <td>{own?.version}</td>
+            <td class="address">{url}</td>
           </tr>
-        </thead>
-        <tbody>
-          {health.nodes.map(({ id, url, status, refusal, partitions, records }) => {
-            const own = history?.nodes.find(({ node }) => node === id);
-            return (
-              <tr key={id}>
-                <th scope="row">{id}</th>
-                <td>
-                  <State
-                    isUp={status === 'UP'}
-                    isRefused={refusal !== undefined}
-                    process={processes.get(id)}
-                  />
-                </td>
-                {isControlled && (
-                  <td>
-                    <ProcessButton
-                      node={id}
-                      isRunning={processes.get(id)?.isRunning ?? false}
-                      changed={changed}
-                    />
-                  </td>
-                )}
-                <td class="number">{partitions === undefined ? '' : number(partitions)}</td>
-                <td class="number">{records === undefined ? '' : number(records)}</td>
-                <td class="number">{own && `${Math.round(own.cores * 100)} %`}</td>
-                <td class="number">{own?.diskFreeBytes !== undefined && bytes(own.diskFreeBytes)}</td>
-                <td class="number">
-                  {own?.diskDaysLeft !== undefined && duration(own.diskDaysLeft * 86_400_000)}
-                </td>
-                <td>{own && <Time at={own.startedAt} />}</td>
-                <td>{own?.version}</td>
-                <td class="address">{url}</td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </div>
+        );
+      })}
+    </Table>
   );
 }
 

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { type Loss, lossIn } from '../losses.ts';
-import { Card, FailureNote, Input, LastTime } from '../parts/basics.tsx';
+import { Card, FailureNote, Input, LastTime, Table } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
 import { useQuery } from '../search/use-query.ts';
@@ -89,38 +89,31 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
       </p>
       {partitions?.size === 0 && <p>No partitions yet. The first write creates one.</p>}
       {found.length > 0 && (
-        <div class="wide">
-          <table>
-            <thead>
-              <tr>
-                {heading('partitionId', 'Name')}
-                {heading('records', 'Records')}
-                {heading('bytes', 'Size')}
-                {stored && heading('storedBytes', 'On disk')}
-                <th scope="col">Replicas</th>
-                <th scope="col">Last verified equal</th>
-                <th scope="col">Last scrubbed</th>
-              </tr>
-            </thead>
-            <tbody>
-              {found
-                .slice(0, SHOWN_MAX)
-                .map(({ partitionId, records, bytes: size, storedBytes, primaries }) => (
-                  <tr key={partitionId}>
-                    <th scope="row">
-                      <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
-                    </th>
-                    <td class="number">{number(records)}</td>
-                    <td class="number">{bytes(size)}</td>
-                    {stored && <td class="number">{stored.has(partitionId) && bytes(storedBytes)}</td>}
-                    <td class="whole">{primaries.join(', ')}</td>
-                    <td>{verified(partitionId)}</td>
-                    <td>{times && <LastTime at={times.get(partitionId)?.scrubbedAt ?? null} />}</td>
-                  </tr>
-                ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          head={[
+            heading('partitionId', 'Name'),
+            heading('records', 'Records'),
+            heading('bytes', 'Size'),
+            stored && heading('storedBytes', 'On disk'),
+            'Replicas',
+            'Last verified equal',
+            'Last scrubbed',
+          ]}
+        >
+          {found.slice(0, SHOWN_MAX).map(({ partitionId, records, bytes: size, storedBytes, primaries }) => (
+            <tr key={partitionId}>
+              <th scope="row">
+                <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
+              </th>
+              <td class="number">{number(records)}</td>
+              <td class="number">{bytes(size)}</td>
+              {stored && <td class="number">{stored.has(partitionId) && bytes(storedBytes)}</td>}
+              <td class="whole">{primaries.join(', ')}</td>
+              <td>{verified(partitionId)}</td>
+              <td>{times && <LastTime at={times.get(partitionId)?.scrubbedAt ?? null} />}</td>
+            </tr>
+          ))}
+        </Table>
       )}
       {isCreating && <PartitionForm onClose={() => setIsCreating(false)} />}
     </Card>

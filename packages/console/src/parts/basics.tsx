@@ -1,5 +1,5 @@
 /** Small shared components. */
-import type { ComponentChildren } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Failure, failureOf } from '../failure.ts';
 import { time } from '../format-numbers-and-times.ts';
@@ -163,5 +163,32 @@ export function Dialog({
       </header>
       {children}
     </dialog>
+  );
+}
+
+/** A column's heading. That of a column of numbers is aligned to the right, and an element stands for itself. */
+type Heading = string | { readonly numbers: string } | VNode | false | undefined;
+
+/** A table that scrolls sideways if it is too wide. Its children are the rows. */
+export function Table({ head, children }: { head: readonly Heading[]; children: ComponentChildren }) {
+  const cellOf = (heading: Heading) => {
+    if (typeof heading === 'string') return <th scope="col">{heading}</th>;
+    return heading && 'numbers' in heading ? (
+      <th scope="col" class="number">
+        {heading.numbers}
+      </th>
+    ) : (
+      heading
+    );
+  };
+  return (
+    <div class="wide">
+      <table>
+        <thead>
+          <tr>{head.map(cellOf)}</tr>
+        </thead>
+        <tbody>{children}</tbody>
+      </table>
+    </div>
   );
 }

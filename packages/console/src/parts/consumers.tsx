@@ -2,7 +2,7 @@
 import { api } from '../api.ts';
 import { number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Card, FailureNote } from './basics.tsx';
+import { Card, FailureNote, Table } from './basics.tsx';
 
 export function Consumers({ partition }: { partition: string }) {
   const list = () => api().consumers.list.query({ partitionId: partition, limit: 1000 });
@@ -11,28 +11,15 @@ export function Consumers({ partition }: { partition: string }) {
   return (
     <Card title="Consumers">
       <FailureNote failure={failure} />
-      <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Name</th>
-              <th scope="col">State</th>
-              <th scope="col" class="number">
-                Lag
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {value.consumers.map(({ name, isActive, lag }) => (
-              <tr key={name}>
-                <th scope="row">{name}</th>
-                <td>{isActive ? 'active' : 'stopped'}</td>
-                <td class="number">{lag === undefined ? 'unknown' : number(lag)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table head={['Name', 'State', { numbers: 'Lag' }]}>
+        {value.consumers.map(({ name, isActive, lag }) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td>{isActive ? 'active' : 'stopped'}</td>
+            <td class="number">{lag === undefined ? 'unknown' : number(lag)}</td>
+          </tr>
+        ))}
+      </Table>
     </Card>
   );
 }

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { describeIds, type Loss, withLocalTimes } from '../../losses.ts';
-import { Action, Dialog } from '../../parts/basics.tsx';
+import { Action, Dialog, Table } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 
 export function LossNotice({ loss, changed }: { loss: Loss; changed: () => void }) {
@@ -53,32 +53,19 @@ export function LossExtent({
     <details>
       <summary>{partitions.length > 0 ? 'Partitions and ids' : 'Files set aside'}</summary>
       {partitions.length > 0 && (
-        <div class="wide">
-          <table>
-            <thead>
-              <tr>
-                <th scope="col">Partition</th>
-                <th scope="col">Records lost</th>
-                <th scope="col">Among the ids</th>
-              </tr>
-            </thead>
-            <tbody>
-              {partitions.map((range) => (
-                <tr key={range.partitionId}>
-                  <th scope="row">
-                    <a href={`#/partitions/${range.partitionId}`}>{range.partitionId}</a>
-                  </th>
-                  <td>
-                    {range.records === 0
-                      ? 'unknown'
-                      : `${isExact ? '' : 'at least '}${number(range.records)}`}
-                  </td>
-                  <td>{describeIds(range)}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table head={['Partition', 'Records lost', 'Among the ids']}>
+          {partitions.map((range) => (
+            <tr key={range.partitionId}>
+              <th scope="row">
+                <a href={`#/partitions/${range.partitionId}`}>{range.partitionId}</a>
+              </th>
+              <td>
+                {range.records === 0 ? 'unknown' : `${isExact ? '' : 'at least '}${number(range.records)}`}
+              </td>
+              <td>{describeIds(range)}</td>
+            </tr>
+          ))}
+        </Table>
       )}
       {partitions.length > 0 && hasMorePartitions && <p>Other partitions may be affected too.</p>}
       {missingFiles.map(({ node, path }) => (

@@ -3,7 +3,7 @@ import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
 import { type Loss, lossIn } from '../../losses.ts';
-import { Card, FailureNote, LastTime } from '../../parts/basics.tsx';
+import { Card, FailureNote, LastTime, Table } from '../../parts/basics.tsx';
 import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
 
 interface VerificationTableProps {
@@ -22,57 +22,44 @@ export function VerificationTable({
   const rows = partitions.toSorted((a, b) => (a.partitionId < b.partitionId ? -1 : 1));
   return (
     <Card title="Verification">
-      <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Partition</th>
-              <th scope="col">Replicas</th>
-              <th scope="col">Last verified equal</th>
-              <th scope="col">Last scrubbed</th>
-              <td />
+      <Table head={['Partition', 'Replicas', 'Last verified equal', 'Last scrubbed', <td />]}>
+        {rows.map(({ partitionId, replicas, isCurrent, verifiedAt, scrubbedAt }) => {
+          const finding = findings.find((one) => one.partitionId === partitionId);
+          const loss = lossIn(losses, partitionId);
+          const equal = replicas.length === 1 ? 'one copy' : `${replicas.length} equal`;
+          return (
+            <tr key={partitionId}>
+              <th scope="row" class="whole">
+                <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
+              </th>
+              <td>
+                <span
+                  class={`badge ${loss ? 'bad' : finding ? 'warn' : isCurrent ? 'good' : 'neutral'}`}
+                  title={replicas.join(', ')}
+                >
+                  {loss ?? (finding ? describeFindings([finding]) : isCurrent ? equal : 'not confirmed')}
+                </span>
+              </td>
+              <td>{loss ? '–' : <LastTime at={verifiedAt} />}</td>
+              <td>
+                <LastTime at={scrubbedAt} />
+              </td>
+              <td class="number">
+                {replicas.length > 1 && !loss && (
+                  <button
+                    type="button"
+                    class="plain"
+                    aria-label={`Show trees of ${partitionId}`}
+                    onClick={() => compare(partitionId)}
+                  >
+                    Show trees
+                  </button>
+                )}
+              </td>
             </tr>
-          </thead>
-          <tbody>
-            {rows.map(({ partitionId, replicas, isCurrent, verifiedAt, scrubbedAt }) => {
-              const finding = findings.find((one) => one.partitionId === partitionId);
-              const loss = lossIn(losses, partitionId);
-              const equal = replicas.length === 1 ? 'one copy' : `${replicas.length} equal`;
-              return (
-                <tr key={partitionId}>
-                  <th scope="row" class="whole">
-                    <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
-                  </th>
-                  <td>
-                    <span
-                      class={`badge ${loss ? 'bad' : finding ? 'warn' : isCurrent ? 'good' : 'neutral'}`}
-                      title={replicas.join(', ')}
-                    >
-                      {loss ?? (finding ? describeFindings([finding]) : isCurrent ? equal : 'not confirmed')}
-                    </span>
-                  </td>
-                  <td>{loss ? '–' : <LastTime at={verifiedAt} />}</td>
-                  <td>
-                    <LastTime at={scrubbedAt} />
-                  </td>
-                  <td class="number">
-                    {replicas.length > 1 && !loss && (
-                      <button
-                        type="button"
-                        class="plain"
-                        aria-label={`Show trees of ${partitionId}`}
-                        onClick={() => compare(partitionId)}
-                      >
-                        Show trees
-                      </button>
-                    )}
-                  </td>
-                </tr>
-              );
-            })}
-          </tbody>
-        </table>
-      </div>
+          );
+        })}
+      </Table>
       <p class="hint">
         Verifying compares the digests of all replicas. Scrubbing checks the bytes on disk against their
         checksums. {total > rows.length && <a href="#/partitions">See all {number(total)} partitions.</a>}

@@ -1,7 +1,7 @@
 /** Times appends, gets and conditional puts, each of which two of the three replicas acknowledge. */
 
-import { randomBytes } from 'node:crypto';
 import { bytesCodec, createClient } from '@mendlog/client';
+import { randomValues } from '../comparison/random-values.ts';
 import { COUNT, flag, listOf, oneOf, SECONDS } from '../harness/flags.ts';
 import type { Run } from '../harness/run.ts';
 import { defineSuite, type OptionsOf } from '../harness/suite.ts';
@@ -56,12 +56,7 @@ export async function timeQuorum(run: Run, { seconds }: Duration): Promise<Timin
   const log = client.partition('log', { codec: bytesCodec });
   const keyed = client.partition('keys', { codec: bytesCodec });
   const keys = run.isSmoke ? 100 : 10_000;
-  // Distinct values, so that compression cannot shrink what is written.
-  const noise = randomBytes(1 << 22);
-  const value = (): Uint8Array => {
-    const at = Math.floor(Math.random() * (noise.length - 256));
-    return noise.subarray(at, at + 256);
-  };
+  const value = randomValues(256);
   await writeInBatches(keys, (numbers) =>
     keyed.putMany(
       numbers.map((n) => [`key-${n}`, value()]),

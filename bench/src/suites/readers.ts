@@ -1,12 +1,14 @@
 /** Measures tails and consumers: catching up, the delay of a live record, and what a pattern and idle readers cost. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
 import { checkoutsWith, importMendlog } from '../cluster/checkout.ts';
 import { processSeconds } from '../cluster/process-usage.ts';
 import { CHECKOUT, COUNT, flag, optional, PATTERN, SECONDS } from '../harness/flags.ts';
-import { median, ratioOf, spreadOf, sum, timed } from '../harness/statistics.ts';
+import { Series } from '../harness/series.ts';
+import { median, sum, timed } from '../harness/statistics.ts';
 import { defineSuite, type OptionsOf } from '../harness/suite.ts';
-import { fixed, printTable } from '../harness/table.ts';
+import { printTable } from '../harness/table.ts';
 
 const FLAGS = {
   records: flag(COUNT, 'records that a tail catches up on', { default: 200_000, smoke: 1000 }),
@@ -105,11 +107,10 @@ const MEASURES: Record<string, (site: Site) => Promise<number>> = {
 
 export default defineSuite(FLAGS, async (run, options) => {
   const checkouts = checkoutsWith(options.beside);
-  const rows = [];
+  const series = new Series([...checkouts.keys()]);
   for (const [label, measure] of Object.entries(MEASURES)) {
     if (options.only?.test(label) === false) continue;
     run.progress(`${label} ...`);
-    const results = new Map(checkouts.keys().map((heading): [string, number[]] => [heading, []]));
     for (let round = 0; round < options.rounds; round++)
       for (const [heading, checkout] of checkouts) {
         await using nodes = await run.startNodes({ checkout });
@@ -123,19 +124,10 @@ export default defineSuite(FLAGS, async (run, options) => {
           await work();
           return cpuSeconds() - before;
         };
-        results.get(heading)?.push(await measure({ ...options, client, cpuOf }));
+        series.add(label, heading, await measure({ ...options, client, cpuOf }));
       }
-    const [own = [], other] = results.values();
-    const figures = Object.fromEntries(
-      Array.from(results, ([heading, values]) => [heading, spreadOf(values)]),
-    );
-    rows.push({
-      labels: { figure: label },
-      samples: own.length,
-      figures: { ...figures, ...(other && { ratio: fixed(ratioOf(own, other).ratio, 3) }) },
-    });
   }
-  printTable(`With ${options.partitions.toLocaleString('en-US')} partitions:`, rows);
+  printTable(`With ${options.partitions.toLocaleString('en-US')} partitions:`, series.rows());
 });
 
 /** Writes the partitions of a pattern, and resolves to their names. */

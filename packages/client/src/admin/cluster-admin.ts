@@ -99,10 +99,8 @@ export class ClusterAdmin {
   /** Returns the members, the nodes that wait to be added, and the change in progress. */
   async status(options: ChangeOptions = {}): Promise<MembershipStatus> {
     const signal = signalOf('cluster.status', options);
-    return await readAny(
-      this.#pool,
-      ({ membership }) => membership.status.query(undefined, { signal }),
-      signal,
+    return await readAny(this.#pool, signal, ({ membership }) =>
+      membership.status.query(undefined, { signal }),
     );
   }
 
@@ -129,10 +127,8 @@ export class ClusterAdmin {
    */
   async abort(options: ChangeOptions = {}): Promise<MembershipStatus> {
     const signal = signalOf('cluster.abort', options);
-    return await requestAny(
-      this.#pool,
-      ({ membership }) => membership.abort.mutate(undefined, { signal }),
-      signal,
+    return await requestAny(this.#pool, signal, ({ membership }) =>
+      membership.abort.mutate(undefined, { signal }),
     );
   }
 
@@ -154,7 +150,7 @@ export class ClusterAdmin {
   /** Lists the recorded data losses, newest first. A loss has the status `lost` until you call `acknowledgeLoss()`. */
   async losses(options: ChangeOptions = {}): Promise<Losses> {
     const signal = signalOf('cluster.losses', options);
-    return await readAny(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), signal);
+    return await readAny(this.#pool, signal, ({ healing }) => healing.losses.query(undefined, { signal }));
   }
 
   /**
@@ -163,10 +159,8 @@ export class ClusterAdmin {
    */
   async acknowledgeLoss(id: string, options: ChangeOptions = {}): Promise<AcknowledgedLoss> {
     const signal = signalOf('cluster.acknowledgeLoss', options);
-    return await requestAny(
-      this.#pool,
-      ({ healing }) => healing.acknowledgeLoss.mutate({ id }, { signal }),
-      signal,
+    return await requestAny(this.#pool, signal, ({ healing }) =>
+      healing.acknowledgeLoss.mutate({ id }, { signal }),
     );
   }
 
@@ -185,7 +179,7 @@ export class ClusterAdmin {
   async jobs(options: JobsOptions = {}): Promise<Jobs> {
     checkNames('cluster.jobs', options, JOBS_NAMES);
     const { signal, ...query } = options;
-    return await readAny(this.#pool, ({ jobs }) => jobs.list.query(query, { signal }), signal);
+    return await readAny(this.#pool, signal, ({ jobs }) => jobs.list.query(query, { signal }));
   }
 
   /**
@@ -225,17 +219,15 @@ export class ClusterAdmin {
   async history(options: HistoryOptions = {}): Promise<HealingHistory> {
     checkNames('history', options, HISTORY_NAMES);
     const { since, partition: partitionId, limit, signal } = options;
-    return await readAny(
-      this.#pool,
-      ({ healing }) => healing.history.query({ since, partitionId, limit }, { signal }),
-      signal,
+    return await readAny(this.#pool, signal, ({ healing }) =>
+      healing.history.query({ since, partitionId, limit }, { signal }),
     );
   }
 
   /** Returns the limit on the record bytes that a node receives per second from hints and repairs. */
   async healingLimit(options: ChangeOptions = {}): Promise<HealingLimit> {
     const signal = signalOf('cluster.healingLimit', options);
-    return await readAny(this.#pool, ({ healing }) => healing.limit.query(undefined, { signal }), signal);
+    return await readAny(this.#pool, signal, ({ healing }) => healing.limit.query(undefined, { signal }));
   }
 
   /**
@@ -248,10 +240,8 @@ export class ClusterAdmin {
     options: ChangeOptions = {},
   ): Promise<HealingLimit> {
     const signal = signalOf('cluster.setHealingLimit', options);
-    return await requestAny(
-      this.#pool,
-      ({ healing }) => healing.setLimit.mutate({ bytesPerSecondMax }, { signal }),
-      signal,
+    return await requestAny(this.#pool, signal, ({ healing }) =>
+      healing.setLimit.mutate({ bytesPerSecondMax }, { signal }),
     );
   }
 
@@ -261,16 +251,14 @@ export class ClusterAdmin {
     checkNames('a membership change', options, OPTION_NAMES);
     const { signal, onProgress: _, ...change } = options;
     const input = { ...structuredClone(change), dryRun };
-    return await requestAny(
-      this.#pool,
-      ({ membership }) => membership.change.mutate(input, { signal }),
-      signal,
+    return await requestAny(this.#pool, signal, ({ membership }) =>
+      membership.change.mutate(input, { signal }),
     );
   }
 
   async #controlRepair(action: 'pause' | 'resume', options: ChangeOptions): Promise<PauseResult> {
     const signal = signalOf(`${action}Repair`, options);
-    return await requestAny(this.#pool, ({ jobs }) => jobs[action].mutate({}, { signal }), signal);
+    return await requestAny(this.#pool, signal, ({ jobs }) => jobs[action].mutate({}, { signal }));
   }
 
   async #controlJob(
@@ -282,7 +270,7 @@ export class ClusterAdmin {
     // Without an ID, the call would apply to all jobs.
     if (typeof jobId !== 'string')
       throw new MendlogError('BAD_REQUEST', `${action}Job needs the ID of a job`);
-    await requestAny<unknown>(this.#pool, ({ jobs }) => jobs[action].mutate({ jobId }, { signal }), signal);
+    await requestAny<unknown>(this.#pool, signal, ({ jobs }) => jobs[action].mutate({ jobId }, { signal }));
   }
 
   async #wait(id: number, { signal, onProgress }: WaitOptions): Promise<MembershipStatus> {

@@ -24,10 +24,8 @@ export class RetentionAdmin {
   /** Lists the rules that this client may see, ordered by pattern. */
   async list(options: ChangeOptions = {}): Promise<RetentionRule[]> {
     const signal = signalOf('retention.list', options);
-    const { rules } = await readAny(
-      this.#pool,
-      ({ retention }) => retention.list.query(undefined, { signal }),
-      signal,
+    const { rules } = await readAny(this.#pool, signal, ({ retention }) =>
+      retention.list.query(undefined, { signal }),
     );
     return rules;
   }
@@ -39,10 +37,8 @@ export class RetentionAdmin {
   async preview(pattern: string, options: RuleOptions = {}): Promise<RetentionPreview> {
     checkNames('retention.preview', options, OPTION_NAMES);
     const { signal, ...limits } = options;
-    return await readAny(
-      this.#pool,
-      ({ retention }) => retention.preview.query({ pattern, ...limits }, { signal }),
-      signal,
+    return await readAny(this.#pool, signal, ({ retention }) =>
+      retention.preview.query({ pattern, ...limits }, { signal }),
     );
   }
 
@@ -54,16 +50,14 @@ export class RetentionAdmin {
   async set(pattern: string, options: RuleOptions): Promise<RetentionRule> {
     checkNames('retention.set', options, OPTION_NAMES);
     const { signal, ...limits } = options;
-    return await requestAny(
-      this.#pool,
-      ({ retention }) => retention.set.mutate({ pattern, ...limits }, { signal }),
-      signal,
+    return await requestAny(this.#pool, signal, ({ retention }) =>
+      retention.set.mutate({ pattern, ...limits }, { signal }),
     );
   }
 
   /** Removes the rule with this pattern. Rejects like `set()`, or with NOT_FOUND. */
   async remove(pattern: string, options: ChangeOptions = {}): Promise<void> {
     const signal = signalOf('retention.remove', options);
-    await requestAny(this.#pool, ({ retention }) => retention.remove.mutate({ pattern }, { signal }), signal);
+    await requestAny(this.#pool, signal, ({ retention }) => retention.remove.mutate({ pattern }, { signal }));
   }
 }

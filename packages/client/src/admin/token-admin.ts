@@ -69,20 +69,16 @@ export class TokenAdmin {
       ...options,
       ...(expiresAt === undefined ? {} : { expiresAt: expiresAt.getTime() }),
     };
-    const created = await requestAny(
-      this.#pool,
-      ({ tokens }) => tokens.create.mutate(input, { signal }),
-      signal,
+    const created = await requestAny(this.#pool, signal, ({ tokens }) =>
+      tokens.create.mutate(input, { signal }),
     );
     return { ...dated(created), token: created.token };
   }
 
   async list(options: ChangeOptions): Promise<Token[]> {
     const signal = signalOf('tokens', options);
-    const list = await requestAny(
-      this.#pool,
-      ({ tokens }) => tokens.list.query(undefined, { signal }),
-      signal,
+    const list = await requestAny(this.#pool, signal, ({ tokens }) =>
+      tokens.list.query(undefined, { signal }),
     );
     return list.tokens.map(dated);
   }
@@ -90,7 +86,7 @@ export class TokenAdmin {
   async revoke(id: string, options: ChangeOptions): Promise<RevokedToken> {
     const signal = signalOf('revokeToken', options);
     return dated(
-      await requestAny(this.#pool, ({ tokens }) => tokens.revoke.mutate({ id }, { signal }), signal),
+      await requestAny(this.#pool, signal, ({ tokens }) => tokens.revoke.mutate({ id }, { signal })),
     );
   }
 }

@@ -62,5 +62,5 @@ export function callVerification<Result>(
   send: (proof: NodeCalls['proof'], options: ChangeOptions & { timeoutMs: number }) => Promise<Result>,
   signal: AbortSignal | undefined,
 ): Promise<Result> {
-  return readAny(pool, ({ proof }) => send(proof, { signal, timeoutMs: TIMEOUT_MS }), signal);
+  return readAny(pool, signal, ({ proof }) => send(proof, { signal, timeoutMs: TIMEOUT_MS }));
 }

@@ -26,10 +26,8 @@ export async function wipeCluster(pool: NodePool, options: WipeOptions): Promise
   let cursor: string | undefined;
   for (let waitedMs = 0; ;) {
     const startMs = runtime.now();
-    const status = await readAny(
-      pool,
-      ({ erasure }) => erasure.wipe.mutate({ cursor }, { signal, timeoutMs: TIMEOUT_MS }),
-      signal,
+    const status = await readAny(pool, signal, ({ erasure }) =>
+      erasure.wipe.mutate({ cursor }, { signal, timeoutMs: TIMEOUT_MS }),
     );
     onProgress?.(status);
     const { isComplete, obstacles, next } = status;

@@ -67,7 +67,9 @@ export class NameLookups {
   }
 
   #nameOf(hostname: string): Name {
-    return this.#names.getOrInsert(hostname, { addresses: [], hasTimedOut: false, waiters: undefined });
+    const name = this.#names.get(hostname) ?? { addresses: [], hasTimedOut: false, waiters: undefined };
+    this.#names.set(hostname, name);
+    return name;
   }
 
   /** Runs one lookup, stores its result and notifies the waiters. Never rejects. */

@@ -35,19 +35,19 @@ export class Readers {
       signal: this.#stop.signal,
       onGap() {},
       onLost() {},
-      onError() {},
     } as const;
+    const retrying = { ...options, onError() {} };
     this.#start('tail', [first], async (client, add) => {
       for await (const record of client.partition(first, TEXT).tail(options)) add([record], record);
     });
     this.#start('consumer', [second], (client, add) =>
-      client.partition(second, TEXT).consume('one', add, options),
+      client.partition(second, TEXT).consume('one', add, retrying),
     );
     this.#start('pattern tail', PARTITIONS, async (client, add) => {
       for await (const record of client.tail('p*', { ...options, ...TEXT })) add([record], record);
     });
     this.#start('pattern consumer', PARTITIONS, (client, add) =>
-      client.consume('p*', 'all', add, { ...options, ...TEXT }),
+      client.consume('p*', 'all', add, { ...retrying, ...TEXT }),
     );
   }
 

@@ -30,6 +30,8 @@ export class Deliveries {
   readonly #positions = new Map<string, number>();
   readonly #gaps: TailGap[] = [];
   readonly #lost = new Set<string>();
+  /** How far each partition was purged at its first delivery. Those deletions concern no key that the reader knows. */
+  readonly #purgedBefore = new Map<string, number>();
   /** The records that had been removed when the reader began. Undefined until then. */
   #removedBefore: Set<LedgerRecord> | undefined;
 
@@ -74,6 +76,7 @@ export class Deliveries {
   };
 
   add(partition: string, version: string): void {
+    this.#purgedBefore.getOrInsertComputed(partition, () => this.#watermarks(partition).purge);
     this.#positions.getOrInsert(`${partition}/${version}`, this.#positions.size);
     this.#note(`record of a ${this.#reader}`, `gets ${partition}/${version}`);
   }
@@ -135,6 +138,8 @@ export class Deliveries {
   /** A record that lands below a reader and is removed unread is lost silently. That takes a concurrent write above it. */
   #needsGap(record: LedgerRecord, all: readonly LedgerRecord[]): boolean {
     const { isOrdered, reportsGaps } = this.#promises;
+    const purgedBefore = this.#purgedBefore.get(record.partition) ?? this.#watermarks(record.partition).purge;
+    if (record.isTombstone && record.version.counter <= purgedBefore) return false;
     const hasOvertaken = (other: LedgerRecord): boolean =>
       other !== record &&
       other.version.counter >= record.version.counter &&

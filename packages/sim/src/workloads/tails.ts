@@ -101,7 +101,7 @@ export class TailWorkload implements ReaderWorkload {
     const promises = { isOrdered: consistency === undefined, reportsGaps: partition !== undefined };
     const deliveries = this.#deliveries ?? new Deliveries(this.#name, this.#context, promises);
     const onBegin = (): void => {
-      if (signal.aborted) return;
+      if (signal.aborted || this.#deliveries === deliveries) return;
       this.#deliveries = deliveries;
       deliveries.onBegin();
       if (from === 'now') this.#beginAtEnd(deliveries, calledMs);
@@ -115,6 +115,8 @@ export class TailWorkload implements ReaderWorkload {
       if (from === 'now') await world.scheduler.sleep(this.#random.of([0, 500, 1000, 1000]));
       for await (const record of tail) {
         if (signal.aborted) return;
+        // A pattern tail delivers what some nodes report before it has heard from enough of them to begin.
+        onBegin();
         deliveries.add(record.partition, record.version);
         this.#from = record.cursor;
         world.count('tailed');

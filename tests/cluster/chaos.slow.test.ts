@@ -51,6 +51,7 @@ describe('chaos', () => {
       expect(lastLine(stdout)).toMatch(
         / ok, 0 fail, \d+ unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/,
       );
+      expect(stdout.match(/I44 +the order of a [a-z ]+: 0 violations, [1-9]/g), stdout).toHaveLength(4);
       const unknown = readFileSync(history, 'utf8').match(/^\{"client".*"outcome":"unknown"\}$/gm) ?? [];
       expect(unknown).toEqual([]);
     },
@@ -71,7 +72,6 @@ describe('chaos', () => {
       for (const kind of KINDS) expect(last).toMatch(new RegExp(`[ ,]${kind} 1[,;]`));
       // How many is up to the machine.
       expect(Number(/operations \((\d+) ok/.exec(last)?.[1])).toBeGreaterThan(0);
-      expect(stdout.match(/I44 +the order of a [a-z ]+: 0 violations, [1-9]/g), stdout).toHaveLength(4);
       // The data of the nodes are gone, and nobody uses them any more.
       expect(readdirSync(folder.path)).toEqual(['history.jsonl']);
       expect(processesWith(folder.path)).toEqual([]);

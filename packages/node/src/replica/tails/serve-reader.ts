@@ -6,6 +6,7 @@
 import {
   encodeItems,
   formatVersion,
+  frameTimeMs,
   isSerialPartition,
   lruCache,
   MendlogError,
@@ -38,7 +39,8 @@ export interface ReaderParts extends LevellerParts {
 }
 
 type Contents = Pick<FollowPage, 'packed' | 'records' | 'late' | 'gaps' | 'lost'>;
-type SharedPage = Omit<FreshPage, 'frames'> & Pick<FollowPage, 'packed' | 'records'>;
+type SharedPage = Omit<FreshPage, 'frames'> &
+  Pick<FollowPage, 'packed' | 'records'> & { readonly lastMs: number };
 
 /** How long a new reader waits for the witnesses beyond a majority, whose answers give its cursor a time. */
 const ALL_WITNESSES_MS = 20;
@@ -211,7 +213,7 @@ class Reader implements Disposable {
   }
 
   #readFresh(own: Place): Contents | Version[] {
-    const { store } = this.#parts;
+    const { store, clocks } = this.#parts;
     const { partition } = this.#request;
     const [watch, before, bound] = [this.#watch, this.#cursor, this.#bound];
     const [trimmedTo, purgedTo] = [store.trimmedTo(partition), store.purgedTo(partition)];
@@ -238,7 +240,10 @@ class Reader implements Disposable {
       bound < before.counter && counter < before.counter
         ? before.places.slice(1)
         : watch.placesAt(version.counter);
-    const timeMs = Math.max(before.timeMs ?? 0, this.#readers.leveller.settledMs(watch));
+    // No write lands below the reader of a serial partition, so only a later one, after a restore, can have its counters.
+    const serialMs =
+      page && isSerialPartition(partition) ? Math.min(page.lastMs, Math.floor(clocks.stampMs())) + 1 : 0;
+    const timeMs = Math.max(before.timeMs ?? 0, this.#readers.leveller.settledMs(watch), serialMs);
     this.#cursor = { ...version, places: [own, ...others], timeMs, trimmedTo, purgedTo };
     // @mutation trim-is-no-gap
     const missed = gaps.filter(({ from, to }) => from <= to);
@@ -254,7 +259,8 @@ class Reader implements Disposable {
     const known = watch.readers > 1 ? shared.get(key) : undefined;
     if (known !== undefined) return known;
     const { frames, to, corrupt } = readFresh(this.#parts.store, partition, after, this.#bound);
-    const page = { packed: encodeItems('tail', frames), records: frames.length, to, corrupt };
+    const lastMs = frames.slice(-1).map(frameTimeMs)[0] ?? 0;
+    const page = { packed: encodeItems('tail', frames), records: frames.length, to, corrupt, lastMs };
     if (watch.readers > 1 && corrupt.length === 0) shared.set(key, page);
     return page;
   }

@@ -71,7 +71,7 @@ test('cursor: an object of ff76e69 keeps its places, time and watermarks', () =>
 });
 
 test('cursor: an object of the first releases goes back to the start in an unknown store', () => {
-  expect(parseCursor('p', FIRST_FORM)).toEqual({ from: { counter: 10, places: PLACES, timeMs: 0 } });
+  expect(parseCursor('p', FIRST_FORM)).toEqual({ from: { ...atTime(0), places: PLACES } });
 });
 
 test('cursor: an invalid object, or that of another partition, is refused', () => {

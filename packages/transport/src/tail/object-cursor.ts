@@ -3,7 +3,7 @@
  * store, up to which everything was delivered, whatever its version.
  */
 import type { ArrivalCursor } from '@mendlog/core';
-import { type Cursor, placeAt } from './cursor.ts';
+import { AT_END, type Cursor, placeAt } from './cursor.ts';
 import type { Run } from './delivered-runs.ts';
 
 interface ObjectCursor extends ArrivalCursor {
@@ -26,14 +26,16 @@ export function fromObjectCursor(
   given: unknown,
 ): { readonly from: Cursor; readonly sinceMs: number | undefined } | undefined {
   const old = (given ?? {}) as ObjectCursor;
-  const { partition = name, others, lowWater, lowWaterMs = 0, seenTo = lowWater, sinceMs } = old;
+  const { partition = name, others, lowWater, lowWaterMs = 0, seenTo = AT_END.counter, sinceMs } = old;
   const { trimmedTo, purgedTo, delivered } = old;
   const numbers = [lowWater, lowWaterMs, seenTo, trimmedTo ?? 0, purgedTo ?? 0, sinceMs ?? 0];
   if (partition !== name || !numbers.every(isCount) || !Array.isArray(others)) return undefined;
   if (![old, ...others].every(isPosition)) return undefined;
   if (delivered !== undefined && !(Array.isArray(delivered) && delivered.every(isRun))) return undefined;
   const places = [placeAt(old), ...others.map((other) => ({ ...placeAt(other), isBehind: true }))];
-  return { from: { counter: seenTo, places, timeMs: lowWaterMs, trimmedTo, purgedTo, delivered }, sinceMs };
+  // The time holds only up to a counter.
+  const timeMs = old.seenTo === undefined ? 0 : lowWaterMs;
+  return { from: { counter: seenTo, places, timeMs, trimmedTo, purgedTo, delivered }, sinceMs };
 }
 
 /** Returns a consumer's stored cursor in today's form. */

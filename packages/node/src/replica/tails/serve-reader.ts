@@ -126,6 +126,8 @@ class Reader implements Disposable {
     // @mutation cursor-of-replaced-store
     const own = places.find((place) => place.store === end.store && comparePlaces(place, end) <= 0);
     if (own === undefined) return await this.#startWithoutPlace(end, Math.min(target, this.#bound));
+    // The oldest cursor objects have only places, so all that has arrived since counts as late.
+    if (this.#cursor.counter === AT_END.counter) this.#cursor = { ...this.#cursor, counter: watch.own.head };
     this.#moveTo(own);
     return undefined;
   }

@@ -6,7 +6,8 @@ import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { PartitionTurn } from '../../client/src/consumers/partition-turn.ts';
 
 const numbers = (count: number) => [...Array(count).keys()];
 
@@ -348,4 +349,27 @@ test('turns ahead: none begins after the lease of a worker that was blocked', as
   await cluster.start('n1');
   expect(handled).toBe(20);
   await eventually('all records', () => new Set(worker.values).size === 200);
+});
+
+test('pattern: it survives an outage during which a turn yields its slot without committing', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1', { timeoutMs: 2000 });
+  const gate = Promise.withResolvers<void>();
+  await client.partition('e.a').append(1);
+  const options = { concurrency: 1, batchWaitMs: 10 };
+  await using worker = startWorker(client, options, async (value) => value === 2 && (await gate.promise));
+  await worker.caughtUp();
+  await client.partition('e.a').append(2);
+  await worker.until(2);
+  const review = vi.spyOn(PartitionTurn.prototype, 'canYield');
+  await client.partition('e.b').append(3);
+  await eventually('e.b to wait for the slot', () => review.mock.calls.length > 0).finally(() =>
+    review.mockRestore(),
+  );
+  await cluster.stop('n1');
+  gate.resolve();
+  await eventually('a failed commit', () => worker.errors.join().includes('e.a may be delivered again'));
+  await cluster.start('n1');
+  await worker.until(4);
+  expect(worker.values.sort()).toEqual([1, 2, 2, 3]);
 });

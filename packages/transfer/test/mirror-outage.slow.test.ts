@@ -9,7 +9,7 @@ import { mirror } from '../src/index.ts';
 
 const SLOTS = 16;
 
-test('mirror: survives an outage during which a partition yields its slot without committing', async () => {
+test('mirror: survives an outage before a commit, while a partition waits for a slot', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   for (let i = 0; i <= SLOTS; i++) await client.partition(`api${i}`).append(i);
@@ -32,14 +32,8 @@ test('mirror: survives an outage during which a partition yields its slot withou
     signal: stop.signal,
     onError: ({ message }) => errors.push(message),
   });
-  await Promise.race([
-    running,
-    eventually(
-      'a failed commit',
-      () => errors.join(),
-      (said) => said.includes('delivered again'),
-    ),
-  ]);
+  await Promise.race([running, eventually('a failed commit', () => errors.length > 0)]);
+  await killing;
   await cluster.restart('node1');
   await eventually(
     'all partitions to catch up',

@@ -88,7 +88,7 @@ export class Leveller {
       return Object.assign(added, { end: store.arrivalEnd(), changedMs: clocks.stampMs() });
     });
     watch.readers++;
-    this.#refresh(watch);
+    this.#refresh(watch, true);
     return watch;
   }
 
@@ -144,7 +144,13 @@ export class Leveller {
     if (this.#running === undefined) return;
     this.#review();
     this.#calls.followPeers(this.#running.stop.signal);
-    for (const watch of this.#progressed) this.#wake(watch);
+    for (const watch of this.#progressed) {
+      const timeMs = Math.min(this.settledMs(watch), watch.changedMs + 1);
+      const places = watch.placesAt(watch.bound).map(({ store, isBehind }) => `${store} ${isBehind}`);
+      const progress = [watch.changedRound, timeMs, ...places].join();
+      if (progress !== watch.progress) this.#wake(watch);
+      watch.progress = progress;
+    }
     this.#progressed.clear();
     // One more round moves the cursors' time past the last record.
     const settledMs = this.#settledMs() ?? 0;
@@ -178,6 +184,7 @@ export class Leveller {
     [watch.end, watch.changedMs, watch.emptyTo] = [store.arrivalEnd(), clocks.stampMs(), 0];
     this.#unsettled.add(watch);
     this.#refresh(watch);
+    if (watch.eagerReaders > 0) this.#wake(watch);
   }
 
   #heard(node: string, changes: readonly Change[] | undefined): void {
@@ -194,7 +201,7 @@ export class Leveller {
   }
 
   /** Begins a round. */
-  #refresh(watch: WatchedPartition): void {
+  #refresh(watch: WatchedPartition, isForNewReader = false): void {
     const { placement, recovery } = this.#parts;
     const { partition, others } = watch;
     const replicas = placement.oldReplicas(partition);
@@ -204,6 +211,7 @@ export class Leveller {
       return;
     }
     watch.round++;
+    if (!isForNewReader) watch.changedRound = watch.round;
     this.#update(watch);
     this.#ask(watch);
   }
@@ -244,7 +252,8 @@ export class Leveller {
     apply?.();
     this.#progressed.add(watch);
     this.#catchUp.account(watch);
-    if (watch.eagerReaders > 0 || watch.bound > bound || watch.levelRound > levelRound) this.#wake(watch);
+    if (watch.bound > bound || Math.min(watch.levelRound, watch.changedRound) > levelRound) this.#wake(watch);
+    else this.#wakeAll(watch.beginning);
   }
 
   /** A time before which every write has reached a replica or timed out, if one is known. */
@@ -257,10 +266,15 @@ export class Leveller {
   }
 
   #wake(watch: WatchedPartition): void {
-    if (watch.waiting.size === 0) return;
+    this.#wakeAll(watch.beginning);
+    this.#wakeAll(watch.waiting);
+  }
+
+  #wakeAll(readers: Set<() => void>): void {
+    if (readers.size === 0) return;
     if (this.#wakes.length === 0) this.#parts.runtime.queueMicrotask(this.#wakeSome);
-    for (const wake of watch.waiting) this.#wakes.push(wake);
-    watch.waiting.clear();
+    for (const wake of readers) this.#wakes.push(wake);
+    readers.clear();
   }
 
   readonly #wakeSome = (): void => {

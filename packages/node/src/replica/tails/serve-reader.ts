@@ -81,7 +81,6 @@ class Reader implements Disposable {
   /** The corrupt records of the next page that have no intact copy. */
   #lost = new Set<string>();
   #cursor: Cursor;
-  #isEager = true;
   #sentOutline = '';
   /** The head that the reader has to reach to have caught up. Undefined once it has. */
   #target: number | undefined;
@@ -100,7 +99,7 @@ class Reader implements Disposable {
     this.#storeId = store.storeId;
     this.#isOrdered = needed > 1 || isSerialPartition(partition);
     this.#watch = readers.leveller.join(partition);
-    this.#watch.eagerReaders++;
+    if (!this.#isOrdered) this.#watch.eagerReaders++;
     signal?.addEventListener('abort', this.#onAbort);
   }
 
@@ -119,8 +118,6 @@ class Reader implements Disposable {
     const target = watch.own.head;
     this.#target = target;
     if (this.#isOrdered) await this.#until(() => watch.hasReached(target), HEAD_MS);
-    this.#isEager = !this.#isOrdered;
-    if (!this.#isEager) watch.eagerReaders--;
     const [{ places }, end] = [this.#cursor, placeAt(store.arrivalEnd())];
     // A place beyond the end is from before a rollback of the store.
     // @mutation cursor-of-replaced-store
@@ -144,15 +141,14 @@ class Reader implements Disposable {
         const hasNews = contents.records > 0 || contents.gaps || contents.lost || isCaughtUp;
         if (hasNews || outlineOf(this.#cursor) !== this.#sentOutline)
           return this.#pageOf(contents, isCaughtUp);
-        await this.#change();
+        await this.#change(this.#watch.waiting);
       }
     }
   }
 
   [Symbol.dispose](): void {
     this.#signal?.removeEventListener('abort', this.#onAbort);
-    this.#watch.waiting.delete(this.#wake);
-    if (this.#isEager) this.#watch.eagerReaders--;
+    if (!this.#isOrdered) this.#watch.eagerReaders--;
     this.#readers.leveller.leave(this.#watch);
   }
 
@@ -347,18 +343,20 @@ class Reader implements Disposable {
     try {
       while (!isOver && !isDone()) {
         this.#expectServed();
-        await this.#change();
+        await this.#change(this.#watch.beginning);
       }
     } finally {
       runtime.clearTimeout(timer);
     }
   }
 
-  #change(): Promise<void> {
-    this.#watch.waiting.delete(this.#wake);
+  #change(among: Set<() => void>): Promise<void> {
     return new Promise((resolve) => {
-      this.#wake = resolve;
-      this.#watch.waiting.add(resolve);
+      this.#wake = () => {
+        among.delete(resolve);
+        resolve();
+      };
+      among.add(resolve);
     });
   }
 

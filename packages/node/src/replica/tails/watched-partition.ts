@@ -5,9 +5,15 @@ import { Watch } from './watch.ts';
 
 export class WatchedPartition extends Watch {
   readers = 0;
-  /** The readers that are woken by every change, and not only when the replica has become level. */
+  /** The readers that are woken by every commit, and not only when the replica has become level. */
   eagerReaders = 0;
+  /** The readers that wait for records, and those that wait to begin. A new reader must not wake thousands of idle ones. */
   readonly waiting = new Set<() => void>();
+  readonly beginning = new Set<() => void>();
+  /** The last round that was not begun for a new reader. */
+  changedRound = 0;
+  /** What the waiting readers were last woken to note in their cursors. */
+  progress = '';
   /** The store's position after the partition's last commit, and that commit's time. */
   end: ArrivalCursor = { storeId: '', arrival: 0, ordinal: 0 };
   changedMs = 0;

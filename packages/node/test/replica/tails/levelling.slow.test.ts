@@ -197,3 +197,30 @@ test('levelling: a tail returns to its first replica once that is back, and repe
   await eventually('the first replica to serve', step, (store) => store === first);
   expect(values).toEqual(counters(1, count));
 });
+
+test.each(['QUORUM', 'ONE'] as const)(
+  'levelling: new readers cause no pages for an idle one (consistency=%s)',
+  async (consistency) => {
+    await using cluster = await BareCluster.start(3, { writeTimeoutMs: 1000 });
+    const lines = cluster.client('n1').partition('lines');
+    await soon('an append', () => lines.append(1, { consistency: 'ALL' }));
+    const timeMs = (await lines.read(1))?.timeMs ?? 0;
+    const request = { partition: 'lines', cursor: AT_START, consistency, here: 'even if behind' } as const;
+    const followUntil = (isLast: (page: FollowPage) => unknown) =>
+      cluster.ask('n1', async ({ batches }) => {
+        for await (const page of itemsOf<FollowPage>((how) => batches.follow.subscribe(request, how)))
+          if (isLast(page)) return;
+      });
+    const pages: FollowPage[] = [];
+    const followed = followUntil((page) => page.cursor.counter === 2 || void pages.push(page));
+    await soon('a time after the record', () => (pages.at(-1)?.cursor.timeMs ?? 0) >= timeMs);
+    const before = pages.length;
+    // Longer than the leveller's tick.
+    for (const untilMs = Date.now() + 1500; Date.now() < untilMs; )
+      await followUntil(({ isCaughtUp }) => isCaughtUp);
+    // The cursor's time may still have had a step to go.
+    expect(pages.length - before).toBeLessThanOrEqual(1);
+    await lines.append(2);
+    await followed;
+  },
+);

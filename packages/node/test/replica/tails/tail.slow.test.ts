@@ -21,7 +21,7 @@ import { frame } from '@mendlog/test-support/records';
 import { cursorOf, servingStoreOf } from '@mendlog/test-support/tails';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
-import { AT_START, type FollowPage } from '@mendlog/transport/tail';
+import { AT_START, comparePlaces, type FollowPage } from '@mendlog/transport/tail';
 import { describe, expect, test, vi } from 'vitest';
 
 const numbers = (from: number, to: number) =>
@@ -427,7 +427,7 @@ describe('tail: three nodes', () => {
     await using writer = clientOf(cluster);
     const [serving] = orderOf(cluster);
     const { tail, first } = await started(linesOf(client));
-    const before = new Map(cursorOf(first).places.map(({ store, arrival }) => [store, arrival]));
+    const before = new Map(cursorOf(first).places.map((place) => [place.store, place]));
     const seen: TailedRecord<string>[] = [];
     const consumed = consume(tail, (record) => {
       seen.push(record);
@@ -440,7 +440,10 @@ describe('tail: three nodes', () => {
         return cursorOf(seen.at(-1)).places.slice(1);
       },
       (others) =>
-        others.length === 2 && others.every(({ store, arrival }) => arrival > (before.get(store) ?? 0)),
+        others.length === 2 &&
+        others.every(
+          (place) => comparePlaces(place, before.get(place.store) ?? { arrival: 0, ordinal: 0 }) > 0,
+        ),
     );
     await cluster.stop(serving);
     await append(linesOf(writer), ['last']);

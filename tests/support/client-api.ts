@@ -85,6 +85,14 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     }
   },
 
+  async tail({ client, log }) {
+    await client.partition(`${log.name}a`).append('old');
+    await using tail = client.tail(`${log.name}*`, { from: 'start' });
+    expect((await tail.next()).value).toMatchObject({ partition: `${log.name}a`, value: 'old' });
+    await client.partition(`${log.name}b`).append('new');
+    expect((await tail.next()).value).toMatchObject({ partition: `${log.name}b`, value: 'new' });
+  },
+
   async 'log.consume consumers.list consumers.reset consumers.restrict consumers.remove'({ client, log }) {
     const { consumers } = client;
     await log.appendAll(['a', 'b']);

@@ -111,7 +111,9 @@ export class Deliveries {
           const why = `a ${this.#reader} gets ${recordName(latest)} before ${record.name}, which was acknowledged before that began`;
           if (record.acknowledgedMs < latest.requestedMs) world.violated('I44', why, partition);
         }
-        if (!record.isCausal && record.requestedMs > (latest?.requestedMs ?? 0)) latest = record;
+        // A request that is answered with a record that was stored before it says nothing of when that began.
+        const isTimed = !record.isCausal && record.requestedMs <= record.storedMs;
+        if (isTimed && record.requestedMs > (latest?.requestedMs ?? 0)) latest = record;
       }
     }
   }

@@ -8,6 +8,7 @@ import type { CommonParts } from '../../peers/common-parts.ts';
 import type { ReplicaState, StatesRequest, StatesResponse } from '../../protocol/peer-calls/read-calls.ts';
 
 interface FeedParts extends CommonParts<'runtime' | 'store'> {
+  readonly clocks: { stampMs(): number };
   readonly recovery: { isInSyncHere(partition: string, replicas?: number): boolean };
 }
 
@@ -80,7 +81,7 @@ export class ChangeFeed {
 
   /** Yields the changed partitions. One that changes again before the subscriber has taken it is reported once. */
   async *changes(request: ChangesRequest, signal: AbortSignal | undefined): AsyncGenerator<ChangesPage> {
-    const { runtime, store } = this.#parts;
+    const { runtime, store, clocks } = this.#parts;
     const { patterns, sinceMs, everyMs = EVERY_MS } = request;
     const isWanted = (name: string): boolean =>
       patterns.some((pattern) => covers(pattern, name)) && !isInternalPartition(name);
@@ -105,7 +106,7 @@ export class ChangeFeed {
       while (signal?.aborted !== true) {
         const chunks = [...chunksOf([...changed], LIMITS.rangesMax)];
         changed.clear();
-        const completeMs = runtime.wallMs();
+        const completeMs = clocks.stampMs();
         for (const names of chunks.slice(0, -1)) yield { changes: this.#changesOf(names) };
         yield { changes: this.#changesOf(chunks.at(-1) ?? []), completeMs };
         await runtime.pause(everyMs, signal);

@@ -5,6 +5,10 @@ import { type ChangesPage, Funnel } from '@mendlog/transport/tail';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../../peers/common-parts.ts';
 
+interface MergeParts extends CommonParts<'runtime' | 'peers' | 'placement'> {
+  readonly clocks: { stampMs(): number };
+}
+
 const FOLLOW_MS = 500;
 
 /**
@@ -12,7 +16,7 @@ const FOLLOW_MS = 500;
  * while so many nodes are missing that an acknowledged record might go unreported. Throws UNAVAILABLE without a majority.
  */
 export async function* clusterChanges(
-  { runtime, peers, placement }: CommonParts<'runtime' | 'peers' | 'placement'>,
+  { runtime, peers, placement, clocks }: MergeParts,
   open: (node: string, signal: AbortSignal) => AsyncIterable<ChangesPage>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ChangesPage, never, undefined> {
@@ -32,13 +36,18 @@ export async function* clusterChanges(
     try {
       for await (const { changes, completeMs } of open(node, funnel.signal)) {
         if (completeMs !== undefined) followed.set(node, true);
-        await funnel.offer(completeMs !== undefined && isComplete() ? { changes, completeMs } : { changes });
+        // A pattern tail resumes at this time, so one clock that is ahead must not decide it.
+        const isLast = completeMs !== undefined && isComplete();
+        await funnel.offer({
+          changes,
+          ...(isLast && { completeMs: Math.min(completeMs, clocks.stampMs()) }),
+        });
       }
     } catch {
       // The other replicas report the same records, and this node is followed again when it responds.
     }
     followed.delete(node);
-    if (isComplete()) await funnel.offer({ changes: [], completeMs: runtime.wallMs() });
+    if (isComplete()) await funnel.offer({ changes: [], completeMs: clocks.stampMs() });
   }
 
   function followAll(): void {

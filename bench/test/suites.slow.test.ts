@@ -60,6 +60,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   'logs-live': ['one request', 'long query', 'one node down'],
   'logs-partitions': ['count, ms'],
   floor: ['get with read repair, p99', 'append, p50', 'appends/s, 256 random bytes, 1,024 in flight'],
+  readers: ['a tail catches up'],
   takeover: ['none'],
   viewers: ['page'],
   failover: ['killed', 'frozen', 'hung-disk | left out'],

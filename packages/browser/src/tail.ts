@@ -20,7 +20,8 @@ export interface TailOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * Where to start. `end` (default), or its synonym `now`: records written from now on. `start`: all existing records
-   * too. A `Date`: those since then. A record's cursor or version: the records after that one.
+   * too. A `Date`: those since then. A record's cursor, or in one
+   * partition its version: the records after that one.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | string | undefined;
   /**
@@ -94,8 +95,15 @@ export async function* tailedRecords<T>(
 ): AsyncGenerator<TailedRecord<T>, void, undefined> {
   checkNames('tail', options, typeof partitionId === 'string' ? PARTITION_NAMES : PATTERN_NAMES);
   if (schema !== undefined) checkSchema(schema);
-  let reachedTo = 0;
-  const { signal, onUnreadable, onGap = (gap) => refuseGap(gap, reachedTo), onLost = refuseLoss } = options;
+  // A node would take a record's ID for a time.
+  if (/^\d+$/.test(String(options.from)))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'from takes no number: pass a Date, or the cursor or version of a record',
+    );
+  const reachedTo = new Map<string, number>();
+  const { signal, onUnreadable, onLost = refuseLoss } = options;
+  const { onGap = (gap) => refuseGap(gap, reachedTo.get(gap.partition) ?? 0) } = options;
   let cursor = options.from instanceof Date ? options.from.toJSON() : (options.from ?? 'end');
   const yielded = new RecentVersions(REMEMBERED_MAX);
   for await (const event of tailEvents(caller, partitionId, options)) {
@@ -107,7 +115,8 @@ export async function* tailedRecords<T>(
       // The previous release sends no cursors, and an earlier one only repeats records.
       cursor = entry.cursor ?? cursor;
       if (signal?.aborted) return;
-      if (partition === partitionId) reachedTo = Math.max(reachedTo, id);
+      if (reachedTo.size > REMEMBERED_MAX) reachedTo.clear();
+      reachedTo.set(partition, Math.max(reachedTo.get(partition) ?? 0, id));
       if (!yielded.add(`${partition} ${version}`)) continue;
       const record = deleted
         ? { ...recordOf(entry), value: undefined, deleted }

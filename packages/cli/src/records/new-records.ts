@@ -22,7 +22,10 @@ export function newRecords(
   { from, signal }: Pick<TailOptions, 'from' | 'signal'>,
 ): AsyncGenerator<TailedRecord<Uint8Array>> {
   const [name, options] = [onlyName(patterns), { ...REPORTING_MISSES, from, signal }];
+  const onTrimmed: TailOptions['onTrimmed'] = ({ head, trimmedTo }) => {
+    if (trimmedTo === head) say(`all earlier records of ${name} have expired or were removed`);
+  };
   return name === undefined
     ? client.tail(patterns, { ...options, codec: bytesCodec })
-    : client.partition(name, { codec: bytesCodec }).tail(options);
+    : client.partition(name, { codec: bytesCodec }).tail({ ...options, onTrimmed });
 }

@@ -28,8 +28,8 @@ import { tailSourceOf } from './tail-source.ts';
 export interface TailOptions {
   /**
    * Where to start. `end` (default), or its synonym `now`: records whose append starts after `tail()` is called.
-   * `start`: all existing records too. A `Date`: those written at or after that time. A record's cursor or version:
-   * the records after that one.
+   * `start`: all existing records too. A `Date`: those written at or after that time. A record's cursor, or in one
+   * partition its version: the records after that one.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | TailCursor | undefined;
   /** How long to retry without a majority of the replicas before throwing UNAVAILABLE. Defaults to 60,000. */
@@ -120,15 +120,9 @@ export function pagesOfPatterns(
     const name = nameOfPatterns(patterns);
     const settings = { ...settingsOf(name, parts, options, atCall), onBegin: options.onBegin };
     const textOf = cursorFormatter(name, settings.sinceMs);
-    for await (const { partition, records, cursor } of patternPages(
-      tailSourceOf(parts.pool),
-      patterns,
-      settings,
-    )) {
-      if (partition === undefined || records.length === 0) continue;
-      const text = textOf(cursor);
-      yield { partition, records: records.map(({ frame }) => ({ frame, cursor: text })) };
-    }
+    for await (const { partition, records } of patternPages(tailSourceOf(parts.pool), patterns, settings))
+      if (partition !== undefined && records.length > 0)
+        yield { partition, records: records.map(({ frame, cursor }) => ({ frame, cursor: textOf(cursor) })) };
   })();
 }
 

@@ -115,8 +115,6 @@ export class TailWorkload implements ReaderWorkload {
       if (from === 'now') await world.scheduler.sleep(this.#random.of([0, 500, 1000, 1000]));
       for await (const record of tail) {
         if (signal.aborted) return;
-        // A pattern tail delivers what some nodes report before it has heard from enough of them to begin.
-        onBegin();
         deliveries.add(record.partition, record.version);
         this.#from = record.cursor;
         world.count('tailed');

@@ -45,7 +45,7 @@ export function parseCursor(name: string, given: unknown): TailStart {
   if (start !== undefined) return start;
   throw new MendlogError(
     'BAD_REQUEST',
-    `from must be 'start', 'end', 'now', a time, a version, or the cursor of a record tailed from ${name}`,
+    `from must be 'start', 'end', 'now', a Date, a version, or the unaltered cursor of a record tailed from ${name}`,
   );
 }
 

@@ -20,13 +20,13 @@ export interface PatternPage {
   /** Undefined for the empty page that shows the beginning. */
   readonly partition: string | undefined;
   readonly records: TailedFrame[];
-  /** Resumes before this page, and repeats the records of some seconds. */
+  /** Resumes after this page, and repeats the records of some seconds. */
   readonly cursor: Cursor;
 }
 
 /** A partition that has changed, with the time from which it may have undelivered records. */
 interface Due extends Change {
-  readonly sinceMs: number;
+  sinceMs: number;
 }
 
 const CONCURRENCY = 16;
@@ -60,6 +60,8 @@ class PatternTail {
   /** The partitions that wait to be read, oldest first. */
   readonly #due = new Map<string, Due>();
   readonly #reading = new Map<string, Due>();
+  /** Until the tail has begun, the counters up to which records since its start were trimmed. */
+  #trimmed: Map<string, number> | undefined = new Map();
   #startMs = 0;
   /** The records before this time are delivered, or in a partition that is due or being read. */
   #knownMs = 0;
@@ -73,20 +75,19 @@ class PatternTail {
   async follow(patterns: readonly string[]): Promise<never> {
     const { signal } = this.#funnel;
     const outage = new Outage(this.#source, patterns.join(), this.#settings);
-    let [{ from }, hasBegun] = [this.#settings, false];
+    let { from } = this.#settings;
     for (;;) {
       try {
         if (typeof from === 'function') from = await from();
         if (from.timeMs === undefined || from.counter !== AT_END.counter)
-          throw new MendlogError('BAD_REQUEST', 'a tail of several partitions cannot start at a version');
+          throw new MendlogError('BAD_REQUEST', 'a tail of patterns cannot start at a version');
         this.#startMs = from.timeMs;
         const request = { patterns, sinceMs: Math.max(1, from.timeMs) };
         for await (const { changes, completeMs } of this.#source.changes(request, signal)) {
           this.#note(changes, completeMs);
           if (completeMs === undefined) continue;
           outage.end();
-          if (!hasBegun) this.#begin().catch(this.#funnel.fail);
-          hasBegun = true;
+          if (this.#trimmed !== undefined) this.#begin(this.#trimmed).catch(this.#funnel.fail);
         }
         signal.throwIfAborted();
       } catch (thrown) {
@@ -95,14 +96,22 @@ class PatternTail {
     }
   }
 
-  async #begin(): Promise<void> {
-    this.#settings.onBegin?.();
-    await this.#funnel.offer({ partition: undefined, records: [], cursor: this.#cursor() });
+  async #begin(trimmed: ReadonlyMap<string, number>): Promise<void> {
+    const { sinceMs = 0, onBegin, onGap } = this.#settings;
+    this.#trimmed = undefined;
+    onBegin?.();
+    // For a tail from the start or from a date, what was removed before it began is no gap.
+    if (this.#startMs > sinceMs)
+      for (const [partition, to] of trimmed) onGap({ partition, cause: 'trim', from: 1, to }, 0);
+    const offered = this.#funnel.offer({ partition: undefined, records: [], cursor: this.#cursor() });
+    this.#startReads();
+    await offered;
   }
 
   #note(changes: readonly Change[], completeMs: number | undefined): void {
     for (const change of changes) {
       const before = this.#due.get(change.partition);
+      if (change.hasTrimmedSince) this.#trimmed?.set(change.partition, change.trimmedTo);
       if (this.#read.get(change.partition)?.state !== change.state)
         this.#due.set(change.partition, {
           ...mergeChanges(before, change),
@@ -110,7 +119,7 @@ class PatternTail {
         });
     }
     if (completeMs !== undefined) this.#knownMs = Math.max(this.#knownMs, completeMs - SLACK_MS);
-    this.#startReads();
+    if (this.#trimmed === undefined) this.#startReads();
   }
 
   #startReads(): void {
@@ -124,13 +133,22 @@ class PatternTail {
     }
   }
 
-  async #catchUp({ partition, trimmedTo }: Due): Promise<void> {
+  async #catchUp(due: Due): Promise<void> {
+    const { partition, trimmedTo } = due;
     const from = this.#read.get(partition)?.cursor ?? { ...atTime(this.#startMs), trimmedTo };
     const delivered = this.#delivered.get(partition) ?? new DeliveredRuns();
     this.#delivered.set(partition, delivered);
     const settings = { ...this.#settings, from, delivered, onBegin: undefined };
     for await (const { records, cursor, isCaughtUp, state } of tailPages(this.#source, partition, settings)) {
-      await this.#funnel.offer({ partition, records, cursor: this.#cursor() });
+      const before = this.#cursor();
+      // Pages are delivered in the order of their offers, so the later ones need not cover this partition.
+      if (isCaughtUp) due.sinceMs = Number.POSITIVE_INFINITY;
+      const after = this.#cursor();
+      const timed = records.map(({ frame }, i) => ({
+        frame,
+        cursor: i + 1 < records.length ? before : after,
+      }));
+      await this.#funnel.offer({ partition, records: timed, cursor: after });
       if (!isCaughtUp) continue;
       this.#read.set(partition, { cursor, state });
       break;

@@ -57,6 +57,8 @@ export interface Change {
   readonly trimmedTo: number;
   /** Equal on replicas with the same head and records. */
   readonly state: string;
+  /** Set in the listing if the replica knows that a record of `sinceMs` or later was trimmed. */
+  readonly hasTrimmedSince?: boolean;
 }
 
 /**

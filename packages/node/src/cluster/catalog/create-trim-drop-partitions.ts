@@ -27,6 +27,7 @@ import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
 import { majorityOf, NOT_IN_SYNC, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
+import { noteTrim } from '../../common/trim-times.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
@@ -229,6 +230,7 @@ export class PartitionChanges {
         .call.peer.trim.mutate({ partition, counter }, { mayAbandon: canSpareOne(replicas) });
     });
     if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas)) {
+      noteTrim(store, partition, counter);
       await peers.view.within(epoch, () => store.trim(partition, counter));
       done.add(peers.self);
     }

@@ -1,9 +1,11 @@
 /** Tells peers and readers about the partitions of this replica: their state now, and which of them change. */
+
 import { chunksOf, LIMITS, type Store } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { low48 } from '@mendlog/storage/formats';
 import type { Change, ChangesPage, ChangesRequest } from '@mendlog/transport/tail';
+import { trimmedMs } from '../../common/trim-times.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { ReplicaState, StatesRequest, StatesResponse } from '../../protocol/peer-calls/read-calls.ts';
 
@@ -99,7 +101,7 @@ export class ChangeFeed {
       const listed = sinceMs === undefined ? [] : store.partitions().filter(({ head }) => head > 0);
       for (const chunk of chunksOf(listed, LIMITS.rangesMax)) {
         const names = chunk.map(({ partition }) => partition).filter(isWanted);
-        yield { changes: this.#changesOf(names.filter((name) => this.#hasRecordsSince(name, sinceMs))) };
+        yield { changes: names.flatMap((name) => this.#changeSince(name, sinceMs)) };
         await runtime.nextIteration();
       }
       // @mutation listed-before-listening
@@ -120,11 +122,14 @@ export class ChangeFeed {
     }
   }
 
-  #hasRecordsSince(partition: string, fromMs = 0): boolean {
+  #changeSince(partition: string, fromMs = 0): Change[] {
+    const { store } = this.#parts;
+    if (fromMs > 0 && trimmedMs(store, partition) >= fromMs)
+      return this.#changesOf([partition]).map((change) => ({ ...change, hasTrimmedSince: true }));
     const time = { fromMs, toMs: Number.MAX_SAFE_INTEGER };
-    return (
-      fromMs === 0 || this.#parts.store.timeRanges(partition, time, { from: 0, limit: 1 }).ranges.length > 0
-    );
+    const isListed =
+      fromMs === 0 || store.timeRanges(partition, time, { from: 0, limit: 1 }).ranges.length > 0;
+    return this.#changesOf(isListed ? [partition] : []);
   }
 
   #changesOf(partitions: readonly string[]): Change[] {

@@ -151,6 +151,8 @@ const APPEND_ERRORS: readonly ErrorCode[] = [
 /** Makes a write safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();
 
+/** A number with a fraction is a time instead. */
+const CURSOR_OR_VERSION = /^\d+(-\w{13}(\.[\w-]{8,2000})?|\.(?=.*[a-zA-Z])[\w-]{8,2000})$/;
 const FROM_WANTED = 'expected start, end, now, a cursor, a version, or a time such as 2026-11-24T12:00:00Z';
 
 export const records = {
@@ -380,7 +382,7 @@ export const records = {
        * delivers the records that were written then or later.
        */
       from: z
-        .union([z.string().regex(/^\d+[-.](?=.*[a-zA-Z]|\d{13}$)[\w.-]{13,2000}$/, FROM_WANTED), Position], {
+        .union([z.string().regex(CURSOR_OR_VERSION, FROM_WANTED), Position], {
           error: FROM_WANTED,
         })
         .default('end'),

@@ -119,7 +119,7 @@ export async function* tailEvents(
     : patternPages(source, [partitionId].flat(), settings);
   for await (const page of pages) {
     const partition = 'partition' in page ? page.partition : name;
-    const cursorOf: CursorOf = ({ cursor }) => textOf(isOne ? cursor : page.cursor);
+    const cursorOf: CursorOf = ({ cursor }) => textOf(cursor);
     const records = page.records.length === 0 ? [] : await recordsOf(partition ?? '', page.records, cursorOf);
     // The generators upstream retain the page.
     page.records.length = 0;

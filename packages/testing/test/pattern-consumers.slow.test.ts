@@ -115,6 +115,24 @@ test('pattern: what was removed unhandled is a gap, unless it was dropped or pre
   expect(await catchUp(client)).toEqual([]);
 });
 
+test('pattern: no first run is forgotten, however many other patterns the consumer has had', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const runOn = (patterns: string[]) => {
+    const stop = new AbortController();
+    const options = { from: 'end', signal: stop.signal, onCaughtUp: () => stop.abort() } as const;
+    return client.consume(patterns, 'c', () => {}, options);
+  };
+  const longNames = (group: string) => numbers(1000).map((i) => `${group}.${i}`.padEnd(100, 'x'));
+  expect(await catchUp(client, { from: 'end' })).toEqual([]);
+  // A name takes room only once.
+  for (const i of numbers(17)) await runOn([`other${i}.*`, ...longNames('a').slice(0, 200)]);
+  for (const group of ['a', 'b', 'c']) await runOn(longNames(group));
+  await expect(runOn(['more.*'])).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await client.partition('e.a').append('owed');
+  expect(await catchUp(client, { from: 'end' })).toEqual(['owed']);
+});
+
 test('pattern: a rolling restart repeats nothing, and no partition runs in two workers', async () => {
   await using cluster = await BareCluster.start(3);
   const connect = () => createClient({ nodes: Object.values(cluster.urls), timeoutMs: 20_000 });

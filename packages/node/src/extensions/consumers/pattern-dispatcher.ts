@@ -207,6 +207,7 @@ export class PatternDispatcher {
       const { patternWorkersMax: most } = LIMITS;
       if (this.#workers.size >= most)
         throw new MendlogError('TOO_LARGE', `at most ${most} processes can share a consumer`);
+      this.#lease.expectRoomFor(worker.selection);
       await this.#lease.save([...this.#workers.values(), worker]);
       worker.seenMs = runtime.now();
       this.#workers.set(worker.owner, worker);
@@ -271,10 +272,11 @@ export class PatternDispatcher {
   #start(worker: PatternWorker): Promise<void> {
     return this.#mutex.run('', async () => {
       const { started } = this.#lease;
-      if (!started.some((other) => JSON.stringify(other) === JSON.stringify(worker.selection))) {
+      const unstarted = this.#lease.unstarted(worker.selection);
+      if (unstarted !== undefined) {
         await storeStarts(this.#parts, [...this.partitions.due.values()], { worker, started });
         await this.#expectCurrent();
-        await this.#lease.save([...this.#workers.values()], worker.selection);
+        await this.#lease.save([...this.#workers.values()], unstarted);
       }
       worker.sweep ??= this.partitions.sweep++;
     });

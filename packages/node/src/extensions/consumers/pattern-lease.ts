@@ -3,6 +3,7 @@
  * So a new dispatcher hands out nothing until each worker has called or has expired, and an old one stops when it reads
  * that it is replaced. Whatever else goes wrong lets two workers overlap, which repeats records and skips none.
  */
+import { MendlogError } from '@mendlog/core';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { ConsumerStore, Selection } from './consumer-store.ts';
 import type { PatternWorker } from './pattern-worker.ts';
@@ -12,8 +13,8 @@ export interface PatternLeaseParts extends Uses<'runtime'> {
   readonly expectRoom: () => Promise<void>;
 }
 
-/** The selections whose first run is remembered. */
-const STARTED_MAX = 16;
+/** No first run is forgotten to make room, since a second one would skip records. */
+const STARTED_BYTES_MAX = 256 * 1024;
 
 export class PatternLease {
   /** The workers of an earlier dispatcher that have not called yet, with their leases and when those expire. */
@@ -44,11 +45,28 @@ export class PatternLease {
     return true;
   }
 
+  /** The part of a selection whose first run is still to come, if any. */
+  unstarted({ patterns, except }: Selection): Selection | undefined {
+    const alike = this.started.filter((other) => other.except.every((one) => except.includes(one)));
+    const known = new Set(alike.flatMap((other) => other.patterns));
+    const added = patterns.filter((pattern) => !known.has(pattern));
+    return added.length === 0 ? undefined : { patterns: added, except };
+  }
+
+  /** Throws TOO_LARGE if the first run of a selection could not be remembered. */
+  expectRoomFor(selection: Selection): void {
+    if (this.unstarted(selection) !== undefined && JSON.stringify(this.started).length >= STARTED_BYTES_MAX)
+      throw new MendlogError(
+        'TOO_LARGE',
+        'this consumer has run with too many different names and patterns: choose another consumer name',
+      );
+  }
+
   /** Stores the claim with these workers, and with one more started selection if that is given. */
   async save(workers: readonly PatternWorker[], selection?: Selection): Promise<void> {
     const leases = new Map(Array.from(this.awaited, ([owner, { leaseMs }]) => [owner, leaseMs]));
     for (const { owner, leaseMs } of workers) leases.set(owner, leaseMs);
-    const started = selection === undefined ? this.started : [...this.started, selection].slice(-STARTED_MAX);
+    const started = selection === undefined ? this.started : [...this.started, selection];
     await this.#parts.stored.writePattern(this.#key, { dispatcher: this.#id, workers: [...leases], started });
     [this.started, this.#isSaved] = [started, true];
   }

@@ -141,6 +141,7 @@ class Reader implements Disposable {
         const hasNews = contents.records > 0 || contents.gaps || contents.lost || isCaughtUp;
         if (hasNews || outlineOf(this.#cursor) !== this.#sentOutline)
           return this.#pageOf(contents, isCaughtUp);
+        if (!this.#isOrdered) this.#expectFed();
         await this.#change(this.#watch.waiting);
       }
     }
@@ -329,6 +330,15 @@ class Reader implements Disposable {
       );
     if (isBehind && here === 'unless behind')
       throw new MendlogError('UNAVAILABLE', `${peers.self} is far behind in ${partition}`);
+  }
+
+  /** A reader at ONE needs no majority. But if there is one, it leaves a replica that cannot store what the others have. */
+  #expectFed(): void {
+    const { peers } = this.#parts;
+    const { partition, stall, isBehind, others, differing } = this.#watch;
+    if (stall === undefined && !isBehind) return;
+    if (differing.some(([node]) => peers.isAlive(node)) && isMajorityAlive(peers, [peers.self, ...others]))
+      throw stall ?? new MendlogError('UNAVAILABLE', `${peers.self} is far behind in ${partition}`);
   }
 
   async #until(isDone: () => boolean, timeoutMs?: number): Promise<void> {

@@ -9,6 +9,7 @@ import { servingStoreOf, takeUntil, valuesUntil } from '@mendlog/test-support/ta
 import { itemsOf } from '@mendlog/transport/items';
 import { AT_START, type FollowPage } from '@mendlog/transport/tail';
 import { expect, test, vi } from 'vitest';
+import { AntiEntropy } from '../../../src/repair/anti-entropy/anti-entropy.ts';
 import { ChangeFeed } from '../../../src/replica/tails/change-feed.ts';
 import { Readers } from '../../../src/replica/tails/serve-reader.ts';
 
@@ -134,6 +135,21 @@ test('levelling: without a majority, a tail reads at ONE and waits at QUORUM', a
   expect(await valuesUntil(waiting, 'second')).toEqual(['second']);
 });
 
+test.each([
+  ['fails', () => Promise.reject(new Error('no space left'))],
+  ['hangs', () => delay(30_000, false, { ref: false })],
+])('levelling: a tail at ONE leaves a replica that cannot store (its pull %s)', async (_, pull) => {
+  await using cluster = await BareCluster.start();
+  const [serving, ...others] = replicasOf(cluster);
+  await storeOn(cluster, cluster.ids, 1);
+  const lines = linesOf(cluster.client(serving, { consistency: 'ONE' }));
+  await using tail = lines.tail({ from: 'start', signal: AbortSignal.timeout(20_000) });
+  expect(await valuesUntil(tail, '1/1')).toEqual(['1/1']);
+  using _pulls = vi.spyOn(AntiEntropy.prototype, 'pullNow').mockImplementation(pull);
+  await storeOn(cluster, others, 2);
+  expect(await valuesUntil(tail, '2/1')).toEqual(['2/1']);
+});
+
 test('levelling: five replicas deliver what any three have acknowledged, with two of them down', async () => {
   await using cluster = await BareCluster.start(5, { replicationFactor: 5 });
   const [serving = '', ...others] = preferenceList('lines', cluster.ids, 5).primaries;
@@ -216,7 +232,7 @@ test.each(['QUORUM', 'ONE'] as const)(
     await soon('a time after the record', () => (pages.at(-1)?.cursor.timeMs ?? 0) >= timeMs);
     const before = pages.length;
     // Longer than the leveller's tick.
-    for (const untilMs = Date.now() + 1500; Date.now() < untilMs; )
+    for (const untilMs = Date.now() + 1500; Date.now() < untilMs;)
       await followUntil(({ isCaughtUp }) => isCaughtUp);
     // The cursor's time may still have had a step to go.
     expect(pages.length - before).toBeLessThanOrEqual(1);

@@ -178,6 +178,25 @@ test('pattern: a rolling restart repeats nothing, and no partition runs in two w
   expect(handled.toSorted(byPartition)).toEqual(numbers(written).sort(byPartition));
 }, 120_000);
 
+test('pattern: an idle partition that moves to other nodes keeps its position, so its retention goes on', async () => {
+  await using cluster = await BareCluster.start(3, { retention: { intervalMs: 200 } });
+  const added = ['n4', 'n5', 'n6'];
+  for (const id of added) await cluster.start(id);
+  await using client = createClient({ nodes: Object.values(cluster.urls), timeoutMs: 20_000 });
+  await client.createPartition('e.a', { waitFor: 'c' });
+  const log = client.partition('e.a');
+  await log.appendAll([1, 2], { consistency: 'ALL' });
+  await using worker = startWorker(client);
+  await worker.caughtUp();
+  await client.cluster.change({ add: added });
+  await client.cluster.change({ remove: ['n1', 'n2', 'n3'] });
+  await log.update({ retention: { maxAgeMs: 1000 } });
+  await eventually('the trim', async () => (await log.details())?.trimmedTo === 2);
+  await log.append(3);
+  await eventually('the last record', () => worker.values.includes(3));
+  expect([...new Set(worker.values)]).toEqual([1, 2, 3]);
+}, 120_000);
+
 test('pattern: it takes turns with the consumer of one partition that has its name', async () => {
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');

@@ -1,6 +1,7 @@
 /**
  * Hands the changed partitions of one consumer to the processes that run it, its workers. It runs on the coordinator of
- * the consumers, and follows the changes of all nodes. Only the start of a worker costs as much as the partitions.
+ * the consumers, and follows the changes of all nodes. Only the start of a worker and a change of members cost as much as
+ * the partitions.
  */
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
@@ -43,6 +44,8 @@ export class PatternDispatcher {
   readonly #closed = new AbortController();
   readonly #task: Task;
   #following: AbortController | undefined;
+  /** The membership's epoch at the start of the last sweep. */
+  #sweptEpoch: number | undefined;
   #hasGranted = false;
   #givesWayUntilMs: number | undefined;
   #calls = 0;
@@ -247,6 +250,7 @@ export class PatternDispatcher {
     const expired = workers.filter(({ seenMs, leaseMs }) => nowMs - seenMs >= leaseMs);
     // If this fails, the next dispatcher only waits longer.
     if (silent.length + expired.length > 0) this.#remove(expired).catch(() => {});
+    if (this.#workers.size > 0 && this.#sweptEpoch !== this.#parts.stores.epoch) this.#follow();
     if (this.#workers.size + this.#calls + this.#mutex.count('') === 0) this.close();
   }
 
@@ -255,7 +259,7 @@ export class PatternDispatcher {
     const following = new LinkedAbort(this.signal);
     const workers = [...this.#workers.values()];
     this.#following?.abort();
-    this.#following = following;
+    [this.#following, this.#sweptEpoch] = [following, this.#parts.stores.epoch];
     const onPage = async (isComplete: boolean): Promise<void> => {
       for (const worker of workers) if (isComplete && worker.sweep === undefined) await this.#start(worker);
       this.wake();

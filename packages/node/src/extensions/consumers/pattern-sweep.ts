@@ -5,9 +5,11 @@ import type { Uses } from '../../replica/extension-host.ts';
 import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX } from './consumer-store.ts';
 import type { DuePartitions } from './due-partitions.ts';
 import type { PatternWorker } from './pattern-worker.ts';
+import type { ReplicaStores } from './replica-stores.ts';
 
 export interface SweepParts extends Uses<'runtime' | 'records'> {
   readonly stored: ConsumerStore;
+  readonly stores: ReplicaStores;
 }
 
 interface Sweep {
@@ -26,7 +28,7 @@ export async function sweepAndFollow(
   partitions: DuePartitions,
   sweep: Sweep,
 ): Promise<void> {
-  const { runtime, records, stored } = parts;
+  const { runtime, records, stored, stores } = parts;
   const { name, workers, onPage, signal } = sweep;
   const patterns = [...new Set(workers.flatMap(({ selection }) => selection.patterns))];
   const request = { patterns: patterns.length > LIMITS.rangesMax ? ['*'] : patterns, sinceMs: 0 };
@@ -44,7 +46,8 @@ export async function sweepAndFollow(
             worker.hasPositions ||= chunk.some(({ partition }, i) => found[i] && worker.sees(partition));
           // @mutation sweep-by-head
           for (const [i, change] of chunk.entries())
-            if (found[i]?.state !== change.state) partitions.add(change);
+            if (found[i]?.state !== change.state || stores.hasMoved(change.partition, found[i]))
+              partitions.add(change);
         }
         await onPage(!isListing);
       }

@@ -11,9 +11,11 @@ import { newPosition } from './first-run.ts';
 import type { CommitRequest, TakeResponse, Turn } from './messages.ts';
 import type { PatternWorker } from './pattern-worker.ts';
 import { committed, isAhead, leaseOf, refusalOf } from './positions.ts';
+import type { ReplicaStores } from './replica-stores.ts';
 
 export interface TurnParts extends Uses<'runtime' | 'store' | 'records'> {
   readonly stored: ConsumerStore;
+  readonly stores: ReplicaStores;
   /** Whether a process that consumes only this partition holds the position. */
   readonly isLeased: (id: string, found: StoredConsumer) => boolean;
   /** Whether a call of such a process, or of an administrator, is changing the position. */
@@ -43,7 +45,7 @@ export async function grantTurns(
   partitions: DuePartitions,
   { worker, holds, expectCurrent }: Grant,
 ): Promise<Pick<TakeResponse, 'turns' | 'refused'>> {
-  const { runtime, store, stored, isLeased, isChanging, ignoresTime, recentDrop, droppedTo } = parts;
+  const { runtime, store, stored, stores, isLeased, isChanging, ignoresTime, recentDrop, droppedTo } = parts;
   const { caller, request } = worker;
   const picked = holds.map(({ due }) => due.partition);
   // A call that begins from now on sees the hold. An earlier one may grant a lease that the read below misses.
@@ -58,7 +60,7 @@ export async function grantTurns(
     const hold = holds[i] as Hold;
     const { head, state } = hold.due;
     if (!partitions.has(hold)) continue;
-    if (found !== undefined && state !== '' && found.state === state) hold.isDone = true;
+    if (state !== '' && found?.state === state && !stores.hasMoved(partition, found)) hold.isDone = true;
     else if (refusal !== undefined) {
       worker.refused.set(partition, runtime.now() + REST_MS.refused);
       refused.push({ partition, error: refusal.toShape() });

@@ -25,6 +25,7 @@ import { partitionHeads } from './partition-heads.ts';
 import { PatternConsumers } from './pattern-consumers.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
 import { committed, isAhead, type Lease, leaseOf, refusalOf } from './positions.ts';
+import { ReplicaStores } from './replica-stores.ts';
 
 export interface ConsumerRegistryOptions
   extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey'> {
@@ -83,6 +84,7 @@ export class ConsumerRegistry {
     this.patterns = new PatternConsumers({
       ...options,
       stored: this.stored,
+      stores: new ReplicaStores(options),
       isLeased: (id, found) => this.polls.isLeased(id, found),
       isChanging: (id) => this.#mutex.count(id) > 0,
       ignoresTime: (positions) => this.#ignoresTime(positions),

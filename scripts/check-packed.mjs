@@ -97,7 +97,10 @@ function checkExamples(project, mendlog) {
     fs.cpSync(path.join(root, 'examples', sources), path.join(project, sources), { recursive: true });
     return fs.readdirSync(path.join(project, sources)).map((name) => `${sources}/${name}`);
   });
-  compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [...programs, ...services.flat()]);
+  compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [
+    ...programs,
+    ...services.flat(),
+  ]);
   // With `declaration`, which `tsc --init` turns on, an exported value's type must have a public name.
   fs.writeFileSync(
     path.join(project, 'exported.ts'),

@@ -65,7 +65,16 @@ export const SHARDS: Record<string, string[]> = {
   integrations: [
     'packages/console/test/**',
     ...system('browser-client', 'chromium-*', 'console*', 'dashboards', 'log-alerts', 'openapi'),
-    ...system('job-service', 'http-clients', 'mirror', 'backups-s3', 'ship', 'syslog-ng', 'elasticsearch-senders', 'zstd'),
+    ...system(
+      'job-service',
+      'http-clients',
+      'mirror',
+      'backups-s3',
+      'ship',
+      'syslog-ng',
+      'elasticsearch-senders',
+      'zstd',
+    ),
     ...system(
       'victorialogs',
       'documented-senders',

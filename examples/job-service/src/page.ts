@@ -14,7 +14,9 @@ function addItem(list: string, text: string): Element {
 
 async function showEvents(job: string): Promise<void> {
   // The cursor is stored together with what it has led to.
-  const seen: { texts: string[]; cursor: string; lastId: number } = JSON.parse(sessionStorage.getItem(job) ?? '{ "texts": [], "cursor": "start", "lastId": 0 }');
+  const seen: { texts: string[]; cursor: string; lastId: number } = JSON.parse(
+    sessionStorage.getItem(job) ?? '{ "texts": [], "cursor": "start", "lastId": 0 }',
+  );
   for (const text of seen.texts) addItem('#events', text);
   const events = client.partition(job, { schema: JobEvent });
   for await (const { value, cursor, id, deleted } of events.tail({ from: seen.cursor, patienceMs })) {

@@ -26,7 +26,9 @@ const node = await createNode({
 const client = node.client();
 await node.ready({ timeoutMs: 120_000 });
 
-const logs = node.handler('/logs', { authorize: () => ({ name: 'visitor', read: ['job.*', 'progress@serial'] }) });
+const logs = node.handler('/logs', {
+  authorize: () => ({ name: 'visitor', read: ['job.*', 'progress@serial'] }),
+});
 const app = express().use(logs);
 app.get('/', (_, response) => {
   response.send(`<!doctype html><title>Jobs</title><script type="module" src="page.js"></script>

@@ -24,18 +24,6 @@ export { type DecodedSecret, decodeSecret } from './common/secret-decoding.ts';
 export { characterStart, partsOf } from './common/split-value.ts';
 export { UNITS_MS } from './common/time-units.ts';
 export { tokenIdOf } from './common/token-id.ts';
-export {
-  changedAgain,
-  checkSchema,
-  expectAllFields,
-  jsonTextOf,
-  parseGiven,
-  parseStored,
-  type Schema,
-  type SchemaWithInput,
-  unreadable,
-  unstorable,
-} from './common/value-schema.ts';
 export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.ts';
 export {
   CELL_BYTES,
@@ -268,6 +256,18 @@ export {
   putKey,
   type RecordKey,
 } from './record/record-key.ts';
+export {
+  changedAgain,
+  checkSchema,
+  expectAllFields,
+  jsonTextOf,
+  parseGiven,
+  parseStored,
+  type Schema,
+  type SchemaWithInput,
+  unreadable,
+  unstorable,
+} from './record/value-schema.ts';
 export {
   checkCounterJump,
   compareVersions,

@@ -10,8 +10,11 @@ import { type Cursor, passedTo } from './tail/cursor.ts';
 /** Counts the releases. Heartbeats carry it in both directions, and ff76e69, which is 8, refuses one without it. */
 export const RELEASE = 9;
 
-/** Whether the sender of a heartbeat would miss an idempotency key that is stored under a token's principal. */
-export function findsKeysOnlyByTokenId({ release = 0 }: { readonly release?: number | undefined }): boolean {
+/**
+ * Whether the sender of a heartbeat runs ff76e69. That would miss an idempotency key that is stored under a token's
+ * principal, and refuse a cursor as the ID of a JSON tail's event.
+ */
+export function runsPreviousRelease({ release = 0 }: { readonly release?: number | undefined }): boolean {
   return release < RELEASE;
 }
 
@@ -19,9 +22,6 @@ export function findsKeysOnlyByTokenId({ release = 0 }: { readonly release?: num
 export function isUnknownCall({ code }: MendlogError): boolean {
   return code === 'NOT_FOUND';
 }
-
-/** Whether the sender of a heartbeat would refuse a cursor as the ID of a JSON tail's event. */
-export const refusesCursorIds: typeof findsKeysOnlyByTokenId = findsKeysOnlyByTokenId;
 
 /**
  * Returns an event ID that a page can also take to a server of ff76e69. That reads it as a cursor whose store is lost, and

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { lruCache, MendlogError } from '@mendlog/core';
 import { principalOf, type TokenEntry, UNNAMED_TOKEN } from '@mendlog/core/cluster';
 import { TokenId } from '@mendlog/storage/formats';
-import { findsKeysOnlyByTokenId } from '@mendlog/transport/previous-release';
+import { runsPreviousRelease } from '@mendlog/transport/previous-release';
 import type { KeyedAppend } from '../../protocol/record-service.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 
@@ -36,7 +36,7 @@ export class KeyNames {
   constructor(parts: Uses<'peers' | 'tokens' | 'tokenSync'>) {
     this.#parts = parts;
     parts.peers.onHeartbeat((nodeId, heartbeat) => {
-      if (findsKeysOnlyByTokenId(heartbeat)) this.#olderPeers.add(nodeId);
+      if (runsPreviousRelease(heartbeat)) this.#olderPeers.add(nodeId);
       else this.#olderPeers.delete(nodeId);
     });
   }

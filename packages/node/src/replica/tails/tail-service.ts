@@ -5,7 +5,7 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import { itemsOf } from '@mendlog/transport/items';
-import { refusesCursorIds } from '@mendlog/transport/previous-release';
+import { runsPreviousRelease } from '@mendlog/transport/previous-release';
 import type { Runtime } from '@mendlog/transport/runtime';
 import {
   type ChangesPage,
@@ -50,8 +50,11 @@ export class TailService implements Tails {
   constructor(parts: TailServiceParts) {
     this.runtime = parts.runtime;
     this.#parts = parts;
-    parts.peers.onHeartbeat((node, { storeId }) => this.#stores.set(node, storeTag(storeId)));
-    parts.peers.onHeartbeat((node, beat) => this.#upgraded[refusesCursorIds(beat) ? 'delete' : 'add'](node));
+    parts.peers.onHeartbeat((node, heartbeat) => {
+      this.#stores.set(node, storeTag(heartbeat.storeId));
+      if (runsPreviousRelease(heartbeat)) this.#upgraded.delete(node);
+      else this.#upgraded.add(node);
+    });
   }
 
   get usage(): LimitUsage {

@@ -97,7 +97,11 @@ test('tail pacer: stalled subscribers of small pages keep few windows open, and 
     return paced(open, { partition: 'p', cursor: { counter: 0, places: [] } }, undefined);
   });
   await Promise.all(tails.map((tail) => tail[Symbol.asyncIterator]().next()));
-  await soon('four open sources', () => openSources, (count) => count === 4);
+  await soon(
+    'four open sources',
+    () => openSources,
+    (count) => count === 4,
+  );
   const rests = tails.map((tail) => Array.fromAsync(tail, ({ cursor }) => cursor.counter));
   expect(await Promise.all(rests)).toEqual(Array(100).fill(PAGES.slice(1)));
 });

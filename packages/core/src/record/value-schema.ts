@@ -1,8 +1,9 @@
 /** Checks values against an application's schema, in the same way and the same words in Node.js and in browsers. */
+
+import { exactJson } from '../common/exact-json.ts';
 import { MendlogError } from '../errors/mendlog-error.ts';
 import { messageOf } from '../errors/thrown.ts';
-import { formatVersion, type Version, versionAfter, versionBefore } from '../record/versions-and-ids.ts';
-import { exactJson } from './exact-json.ts';
+import { formatVersion, type Version, versionAfter, versionBefore } from './versions-and-ids.ts';
 
 /** Validates a value and returns it typed. A zod schema fits this interface. */
 export interface Schema<T> {

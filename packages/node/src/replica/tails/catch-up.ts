@@ -89,13 +89,19 @@ export class CatchUp {
     if (waitedMs >= PATIENCE_MS) {
       const { levelRound } = watch;
       [watch.isBusy, this.#repairs] = [true, this.#repairs + 1];
-      await (levelRound < owed.round ? this.#pull(watch, owed) : this.#raiseWitnesses(watch)).finally(() => {
+      await this.#repair(watch, owed).finally(() => {
         [watch.isBusy, this.#repairs] = [false, this.#repairs - 1];
       });
       if (levelRound < owed.round && watch.levelRound === levelRound && waitedMs >= STALL_MS)
         this.#stall(watch);
     }
     if (this.#owed.has(watch)) this.#rounds.askAgain(watch);
+  }
+
+  async #repair(watch: WatchedPartition, owed: Owed): Promise<void> {
+    const wasLevel = watch.levelRound >= owed.round;
+    await this.#pull(watch, owed);
+    if (wasLevel) await this.#raiseWitnesses(watch);
   }
 
   async #pull(watch: WatchedPartition, owed: Owed): Promise<void> {
@@ -105,7 +111,9 @@ export class CatchUp {
         watch.isBehind = isBehind;
       });
     for (const [node, answer] of watch.differing.sort(([, a], [, b]) => a.records - b.records)) {
-      if (watch.levelRound >= owed.round || !peers.isAlive(node)) continue;
+      // Being level with a witness that is stuck, as on a full disk, leaves the bound at its head.
+      const raisesBound = Math.min(answer.question.head, answer.head) > watch.bound;
+      if ((watch.levelRound >= owed.round && !raisesBound) || !peers.isAlive(node)) continue;
       setBehind(answer.records > watch.own.records + BEHIND_RECORDS);
       // A pull can wait for a hung disk, the rate limit or another sender's reservation.
       // @mutation readers-wait-for-any-pull

@@ -9,6 +9,7 @@ import { servingStoreOf, takeUntil, valuesUntil } from '@mendlog/test-support/ta
 import { itemsOf } from '@mendlog/transport/items';
 import { AT_START, type FollowPage } from '@mendlog/transport/tail';
 import { expect, test, vi } from 'vitest';
+import { RangeReads } from '../../../src/quorum/range-reads.ts';
 import { AntiEntropy } from '../../../src/repair/anti-entropy/anti-entropy.ts';
 import { ChangeFeed } from '../../../src/replica/tails/change-feed.ts';
 import { Readers } from '../../../src/replica/tails/serve-reader.ts';
@@ -148,6 +149,18 @@ test.each([
   using _pulls = vi.spyOn(AntiEntropy.prototype, 'pullNow').mockImplementation(pull);
   await storeOn(cluster, others, 2);
   expect(await valuesUntil(tail, '2/1')).toEqual(['2/1']);
+});
+
+test('levelling: a witness that cannot store does not hold a tail at its head', async () => {
+  await using cluster = await BareCluster.start();
+  const [serving, full, holed] = replicasOf(cluster);
+  // No read repair reaches the full disk.
+  using _reads = vi.spyOn(RangeReads.prototype, 'read').mockRejectedValue(new Error('no space left'));
+  await storeOn(cluster, [serving, full], 1);
+  for (const counter of [2, 3]) await storeOn(cluster, [serving, holed], counter);
+  const lines = linesOf(cluster.client(serving));
+  await using tail = lines.tail({ from: 'start', signal: AbortSignal.timeout(10_000) });
+  expect(await valuesUntil(tail, '3/1')).toEqual(['1/1', '2/1', '3/1']);
 });
 
 test('levelling: five replicas deliver what any three have acknowledged, with two of them down', async () => {

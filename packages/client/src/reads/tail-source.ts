@@ -63,7 +63,16 @@ class TailMoves {
       if (!hasChanged && connection.isResponsive) continue;
       const moving = new MendlogError('CONNECTION_LOST', `the tail has left ${connection.url}`);
       for (const { partition, moved } of tails)
-        if (!connection.isResponsive || this.#pool.peek(partition) !== connection) moved.abort(moving);
+        if (!connection.isResponsive || this.#hasBetter(partition, connection)) moved.abort(moving);
+    }
+  }
+
+  #hasBetter(partition: string, connection: NodeConnection): boolean {
+    try {
+      return this.#pool.peek(partition) !== connection;
+    } catch {
+      // No node can take a new tail, so this one stays.
+      return false;
     }
   }
 }

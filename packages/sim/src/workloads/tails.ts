@@ -134,12 +134,14 @@ export class TailWorkload implements ReaderWorkload {
     const { nowMs } = cluster.world.scheduler;
     const { partition } = this.#plan;
     const apartMs = wrongClocks.length > 0 ? Infinity : 2 * clockSkewMs + nowMs * DRIFT_RATE_MAX;
-    this.#isAfterCall = ({ requestedMs }) => requestedMs > calledMs + apartMs;
+    // A repeat with an idempotency key is acknowledged at the version that an earlier call has stored.
+    this.#isAfterCall = ({ requestedMs, storedMs }) => Math.min(requestedMs, storedMs) > calledMs + apartMs;
     // A pattern tail finds its start in each partition later, by time.
     if (partition === undefined) deliveries.isWanted = this.#isAfterCall;
     else {
       const head = Math.max(0, ...monitors.ledger.all(partition).map(({ version }) => version.counter));
-      deliveries.isWanted = ({ requestedMs, version }) => requestedMs > nowMs || version.counter > head;
+      deliveries.isWanted = ({ requestedMs, storedMs, version }) =>
+        Math.min(requestedMs, storedMs) > nowMs || version.counter > head;
     }
   }
 }

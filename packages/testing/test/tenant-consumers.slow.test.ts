@@ -43,7 +43,10 @@ test.each(['appends', 'overwritten keys'])(
       await work(seen.length + 500);
       await cluster.restart(id);
     }
-    expect(seen).toEqual(numbers(3000));
+    // On a busy machine, puts that wait for a slow node are stored after later ones.
+    const stored = await Array.fromAsync(log.scan(), ({ value }) => Number(value));
+    expect(stored.toSorted((a, b) => a - b)).toEqual(numbers(3000));
+    expect(seen).toEqual(stored);
   },
 );
 

@@ -13,7 +13,10 @@ test.concurrent.each(['isolate', 'pause'] as const)(
     await cluster.client.partition('settings').put('flag', 0);
     await using tail = reader.partition('settings').tail({ from: 'start' });
     const store = servingStoreOf((await tail.next()).value);
-    const [serving = ''] = (await reader.partition('settings').details())?.primaries ?? [];
+    const metrics = await Promise.all(
+      cluster.urls.map(async (url) => (await fetch(`${url}/metrics`)).text()),
+    );
+    const [, serving = ''] = /_used\{limit="tails",node="(\w+)"\} 1$/m.exec(metrics.join('\n')) ?? [];
     await cluster[fault](serving);
     await using writer = createClient({
       nodes: cluster.nodes.filter(({ id }) => id !== serving).map(({ url }) => url),

@@ -4,7 +4,12 @@
  */
 
 import { LIMITS, toMendlogError } from '@mendlog/core';
-import { CONSUMERS_PARTITION, LIMIT_WARNING_SHARE, type LimitUsage } from '@mendlog/core/extensions';
+import {
+  CONSUMERS_PARTITION,
+  LIMIT_WARNING_SHARE,
+  type LimitUsage,
+  limitWarnings,
+} from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { RequestCaller } from '../../protocol/request-caller.ts';
@@ -78,7 +83,9 @@ export class ConsumerCensus {
 
   #tick(): Promise<void> | undefined {
     const hasGrown = this.#records() - this.#countedRecords >= GROWTH_SHARE * LIMITS.consumersMax;
-    const isUnchanged = this.#parts.store.head(CONSUMERS_PARTITION) === this.#countedHead;
+    // A drop can end a warning without changing the stored consumers.
+    const isUnchanged =
+      this.#parts.store.head(CONSUMERS_PARTITION) === this.#countedHead && !limitWarnings(this.#latest);
     if (!this.#mayBeNear()) this.#latest = [];
     else if (hasGrown || this.#parts.runtime.now() >= this.#notBeforeMs + (isUnchanged ? REST_MS_MAX : 0))
       return this.#update();

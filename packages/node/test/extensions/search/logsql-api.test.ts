@@ -235,7 +235,7 @@ test('LogsQL API: a tail names the partition whose records it has missed', async
   const outcomes = await big.appendAll(Array(400).fill('x'.repeat(100_000)));
   await big.trim(outcomes.at(-1)?.id ?? 0);
   await writer.partition('small').append('hello');
-  const notice = /.*mendlog: records \d+ to 400 were removed.*\n/;
+  const notice = /^.*mendlog: records \d+ to 400 were removed.*\n/m;
   let rest = '';
   for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
     rest = rest.slice(-1000) + part;
@@ -305,7 +305,7 @@ test.for<[string, object, string]>([
   ['stats_query_range', { query: '* | fields n | count()', step: '1h' }, '400 .*each step'],
   ['stats_query_range', { query: '* | count()', step: '1ms', start: '1h', end: 'now' }, '413 .*steps'],
   ['tail', { query: '* | limit 1' }, '400 .*cannot have the pipe'],
-  ['tail', { query: 'a:~"("' }, '400 .*regular expression'],
+  ['tail', { query: 'a:~"("' }, '400 .*parenthesis is not closed'],
   ['tail', { query: '{partition="a@b"}' }, '400 .*partition'],
 ])('LogsQL API: %s refuses %j', async ([route, parameters, error]) => {
   expect(await ask(route, parameters)).toMatch(new RegExp(`^${error}`));

@@ -21,6 +21,7 @@ import { idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
 import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
 import type { Subscription } from '@mendlog/transport/calls';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { runsPreviousRelease } from '@mendlog/transport/previous-release';
 import { PEER_PROTOCOLS } from '@mendlog/transport/protocol';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
@@ -119,6 +120,8 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   hasTraffic: boolean;
   /** Whether the peer has sent this node a heartbeat, and so sees it as alive. */
   hasCalled: boolean;
+  /** Whether its last heartbeat came from this release. */
+  isUpgraded?: boolean;
   alive: boolean;
   /** Whether the peer has been alive on the open socket, and has not been refused since. */
   isAdmitted: boolean;
@@ -176,6 +179,11 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.#ticks = tasksOf(options.runtime)
       .every('heartbeats', this.#timeouts.heartbeatMs, () => this.#tick())
       .withoutBackoff();
+  }
+
+  /** Whether every peer is known to run this release. */
+  get areAllUpgraded(): boolean {
+    return this.#peers.values().every(({ isUpgraded }) => isUpgraded);
   }
 
   /** All members, including those that are joining. */
@@ -505,6 +513,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
       this.#options.admit?.(heartbeat);
       this.erasers.record(heartbeat);
+      peer.isUpgraded = !runsPreviousRelease(heartbeat);
       this.fitness.reported(peer, heartbeat, sentMs);
       peer.detector.responded();
       this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);

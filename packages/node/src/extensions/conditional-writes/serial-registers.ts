@@ -46,7 +46,9 @@ export class SerialRegisters {
 
   /** Starts a ballot, which ends all earlier ones. */
   async takeOver(partition: string): Promise<SerialBallot> {
-    await this.#shared.close();
+    // A change of the catalog is slow while a node pauses. If it fails here, the next takeover repeats it.
+    if (this.#shared.mayBeUsed) await this.#shared.close();
+    else this.#shared.close().catch(() => {});
     const own = await this.#takeOverIn(ballotsOf(partition), partition);
     // @mutation shared-register-ignored
     if (own.found !== null || own.isLost || !(await this.#isInShared(partition))) return own;
@@ -75,7 +77,7 @@ export class SerialRegisters {
 
   async #isInShared(partition: string): Promise<boolean> {
     if (this.#shared.isEmpty) return false;
-    await this.#shared.announceClosing();
+    if (this.#shared.mayBeUsed) await this.#shared.announceClosing();
     return await this.#isIn(BALLOTS_PARTITION, partition);
   }
 

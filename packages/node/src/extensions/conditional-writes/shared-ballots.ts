@@ -12,10 +12,10 @@ import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import type { Uses } from '../../replica/extension-host.ts';
 
 export class SharedBallots {
-  readonly #parts: Uses<'catalog' | 'entries'>;
+  readonly #parts: Uses<'peers' | 'catalog' | 'entries'>;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: Uses<'catalog' | 'entries'>) {
+  constructor(parts: Uses<'peers' | 'catalog' | 'entries'>) {
     this.#parts = parts;
   }
 
@@ -25,6 +25,11 @@ export class SharedBallots {
 
   get isEmpty(): boolean {
     return this.#parts.catalog.optionsOf(BALLOTS_PARTITION).retention !== undefined;
+  }
+
+  /** Whether a node may start a ballot there until it learns of the closing. Only the previous release does. */
+  get mayBeUsed(): boolean {
+    return !this.#parts.peers.areAllUpgraded;
   }
 
   /** Resolves once it is closed. Rejects like a change of the catalog. */

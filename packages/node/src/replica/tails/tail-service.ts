@@ -5,7 +5,6 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import { itemsOf } from '@mendlog/transport/items';
-import { runsPreviousRelease } from '@mendlog/transport/previous-release';
 import type { Runtime } from '@mendlog/transport/runtime';
 import {
   type ChangesPage,
@@ -44,17 +43,12 @@ export class TailService implements Tails {
   readonly #parts: TailServiceParts;
   /** The tag of each peer's store. */
   readonly #stores = new Map<string, number>();
-  readonly #upgraded = new Set<string>();
   #open = 0;
 
   constructor(parts: TailServiceParts) {
     this.runtime = parts.runtime;
     this.#parts = parts;
-    parts.peers.onHeartbeat((node, heartbeat) => {
-      this.#stores.set(node, storeTag(heartbeat.storeId));
-      if (runsPreviousRelease(heartbeat)) this.#upgraded.delete(node);
-      else this.#upgraded.add(node);
-    });
+    parts.peers.onHeartbeat((node, { storeId }) => this.#stores.set(node, storeTag(storeId)));
   }
 
   get usage(): LimitUsage {
@@ -75,9 +69,7 @@ export class TailService implements Tails {
   /** A gateway does not know the release of the other gateways. */
   mayMeetPreviousRelease(): boolean {
     const { own, peers } = this.#parts;
-    return (
-      own === undefined || peers.nodeIds.some((node) => node !== peers.self && !this.#upgraded.has(node))
-    );
+    return own === undefined || !peers.areAllUpgraded;
   }
 
   changes(request: ChangesRequest, signal: AbortSignal | undefined): AsyncIterable<ChangesPage> {

@@ -42,6 +42,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['a store is not compared while a corrupt row has interrupted a command (I22)', 'storage', 418_589_666],
     ['a clock that is ahead does not move the cursor of a pattern tail (I14)', 'readers', 9_000_284],
     ['a client that has no node for a new tail keeps those that it has (I8)', 'readers', 9_000_705],
+    ['a replica that has left does not move a serial reader past its records (I14)', 'readers', 9_001_198],
   ] as const)('simulator: %s', async ([, simulation, seed]) => {
     const found: unknown[] = [];
     await runOnThreads([seed], { threads: 1, simulation }, ({ violations }) => void found.push(violations));

@@ -79,7 +79,9 @@ export class Watch {
     for (const [node, { differing }] of this.#witnesses)
       if (differing !== undefined && this.#hasHad(differing)) this.levelWith(node, differing, true);
     if (this.#needed > 0) return;
-    ({ head: this.bound, round: this.levelRound } = this.published ?? { head: own.head, round: this.round });
+    // The owner may have published records in a later epoch, which this replica does not get.
+    this.bound = Math.min(this.published?.head ?? own.head, own.head);
+    this.levelRound = this.published?.round ?? this.round;
   }
 
   question(node: string, settledMs: number | undefined): Question {

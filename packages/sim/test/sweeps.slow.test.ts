@@ -43,6 +43,8 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['a clock that is ahead does not move the cursor of a pattern tail (I14)', 'readers', 9_000_284],
     ['a client that has no node for a new tail keeps those that it has (I8)', 'readers', 9_000_705],
     ['a replica that has left does not move a serial reader past its records (I14)', 'readers', 9_001_198],
+    ['a trim during a pull is a gap for the reader that it has served (I21)', 'readers', 9_001_439],
+    ['a write whose repeat is the first to be stored began at its first request (I42)', 'readers', 9_001_483],
   ] as const)('simulator: %s', async ([, simulation, seed]) => {
     const found: unknown[] = [];
     await runOnThreads([seed], { threads: 1, simulation }, ({ violations }) => void found.push(violations));

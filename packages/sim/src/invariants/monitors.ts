@@ -140,8 +140,8 @@ export class Monitors implements NodeObserver {
       return outcomes;
     };
     const watchedWriteAll: typeof writeAll = async (input, caller) => {
-      const onOutcomes = decodePacked(input.packed).map((group) =>
-        this.#replicas.writing(machine, group, {}),
+      const onOutcomes = decodePacked(input.packed).map((group, i) =>
+        this.#replicas.writing(machine, group, { idempotencyKey: input.writes[i]?.idempotencyKey ?? '' }),
       );
       const outcomes = await writeAll(input, caller);
       for (const [i, outcome] of outcomes.entries()) onOutcomes[i]?.(outcome);

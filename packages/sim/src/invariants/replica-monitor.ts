@@ -48,6 +48,8 @@ export class ReplicaMonitor {
   readonly #holders = new WeakMap<Disk, Map<unknown, LedgerRecord>>();
   /** Acknowledged writes by coordinator and partition. */
   readonly #pipelines = new Map<string, { readonly arrival: number; readonly counter: number }[]>();
+  /** When the first request with each idempotency key reached a node. */
+  readonly #keysMs = new Map<string, number>();
   #arrivals = 0;
 
   constructor(cluster: Cluster, ledger: RecordLedger) {
@@ -90,12 +92,16 @@ export class ReplicaMonitor {
   writing(
     machine: Machine,
     group: PackedGroup,
-    { isCoordinated = false, settles = false, isCausal = false },
+    { isCoordinated = false, settles = false, isCausal = false, idempotencyKey = '' },
   ): (outcome: WriteOutcome) => void {
     const { partition } = group;
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
     const requestedMs = this.#cluster.world.scheduler.nowMs;
+    // The first request with a key may have stamped the record that a repeat is acknowledged with.
+    const beganMs = idempotencyKey
+      ? this.#keysMs.getOrInsert(`${partition}/${idempotencyKey}`, requestedMs)
+      : requestedMs;
     const epoch = machine.node?.replica.view.epoch;
     const { trueMs } = this.#cluster.world;
     // A serial partition also answers the copy of an acknowledged first attempt with that attempt's version.
@@ -122,7 +128,7 @@ export class ReplicaMonitor {
           { partition, version: { counter: firstCounter + i, origin } },
           {
             needed,
-            requestedMs: isRetry ? 0 : requestedMs,
+            requestedMs: isRetry ? 0 : beganMs,
             isCarried: level === 'ANY',
             hasMajority,
             isCausal,

@@ -30,6 +30,8 @@ interface Due extends Change {
 }
 
 const CONCURRENCY = 16;
+/** If more partitions are read, the one that has been idle longest loses its cursor, and a change repeats its records. */
+const CURSORS_MAX = 200_000;
 /** In how many partitions the repeats after a failover are hidden. Only those written just before it have any. */
 const REMEMBERED_MAX = 1024;
 /** How much older than its report a record may be: a write's timeout, and the time to notice a dead node. */
@@ -55,13 +57,16 @@ class PatternTail {
   readonly #source: TailSource;
   readonly #settings: PatternTailSettings;
   readonly #funnel: Funnel<PatternPage>;
-  readonly #read = new Map<string, { readonly cursor: Cursor; readonly state: string | undefined }>();
+  readonly #read = lruCache<string, { readonly cursor: Cursor; readonly state: string | undefined }>(
+    CURSORS_MAX,
+  );
   readonly #delivered = lruCache<string, DeliveredRuns>(REMEMBERED_MAX);
   /** The partitions that wait to be read, oldest first. */
   readonly #due = new Map<string, Due>();
   readonly #reading = new Map<string, Due>();
-  /** Until the tail has begun, the counters up to which records since its start were trimmed. */
-  #trimmed: Map<string, number> | undefined = new Map();
+  /** The counters up to which records since the tail's start were trimmed before it began. */
+  readonly #trimmed = new Map<string, number>();
+  #hasBegun = false;
   #startMs = 0;
   /** The records before this time are delivered, or in a partition that is due or being read. */
   #knownMs = 0;
@@ -87,7 +92,7 @@ class PatternTail {
           this.#note(changes, completeMs);
           if (completeMs === undefined) continue;
           outage.end();
-          if (this.#trimmed !== undefined) this.#begin(this.#trimmed).catch(this.#funnel.fail);
+          if (!this.#hasBegun) this.#begin().catch(this.#funnel.fail);
         }
         signal.throwIfAborted();
       } catch (thrown) {
@@ -96,13 +101,14 @@ class PatternTail {
     }
   }
 
-  async #begin(trimmed: ReadonlyMap<string, number>): Promise<void> {
+  async #begin(): Promise<void> {
     const { sinceMs = 0, onBegin, onGap } = this.#settings;
-    this.#trimmed = undefined;
+    this.#hasBegun = true;
     onBegin?.();
     // For a tail from the start or from a date, what was removed before it began is no gap.
     if (this.#startMs > sinceMs)
-      for (const [partition, to] of trimmed) onGap({ partition, cause: 'trim', from: 1, to }, 0);
+      for (const [partition, to] of this.#trimmed) onGap({ partition, cause: 'trim', from: 1, to }, 0);
+    this.#trimmed.clear();
     const offered = this.#funnel.offer({ partition: undefined, records: [], cursor: this.#cursor() });
     this.#startReads();
     await offered;
@@ -111,7 +117,7 @@ class PatternTail {
   #note(changes: readonly Change[], completeMs: number | undefined): void {
     for (const change of changes) {
       const before = this.#due.get(change.partition);
-      if (change.hasTrimmedSince) this.#trimmed?.set(change.partition, change.trimmedTo);
+      if (change.hasTrimmedSince && !this.#hasBegun) this.#trimmed.set(change.partition, change.trimmedTo);
       if (this.#read.get(change.partition)?.state !== change.state)
         this.#due.set(change.partition, {
           ...mergeChanges(before, change),
@@ -119,7 +125,7 @@ class PatternTail {
         });
     }
     if (completeMs !== undefined) this.#knownMs = Math.max(this.#knownMs, completeMs - SLACK_MS);
-    if (this.#trimmed === undefined) this.#startReads();
+    if (this.#hasBegun) this.#startReads();
   }
 
   #startReads(): void {

@@ -27,13 +27,13 @@ import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
 import { majorityOf, NOT_IN_SYNC, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.ts';
-import { noteTrim } from '../../common/trim-times.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
 import { canSpareOne } from '../../protocol/call-routing.ts';
 import type { PartitionChange, PartitionDetails, PartitionTotals } from '../../protocol/partition-details.ts';
 import type { PartitionSurvey } from '../../quorum/partition-survey.ts';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { Catalog } from './catalog.ts';
 import type { CatalogProposer, Decide } from './catalog-proposer.ts';
 
@@ -230,8 +230,7 @@ export class PartitionChanges {
         .call.peer.trim.mutate({ partition, counter }, { mayAbandon: canSpareOne(replicas) });
     });
     if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas)) {
-      noteTrim(store, partition, counter);
-      await peers.view.within(epoch, () => store.trim(partition, counter));
+      await peers.view.within(epoch, () => adoptTrim(store, { partition, counter }));
       done.add(peers.self);
     }
     this.#expectDone(replicas, done, `the trim of ${partition}`);

@@ -120,9 +120,7 @@ export class ConsumerStore {
       ids.map((id) => RESTRICTION_PREFIX + id),
       caller,
     );
-    return frames.map((frame) =>
-      frame === undefined || frameIsTombstone(frame) ? undefined : JSON.parse(textOf(frame)),
-    );
+    return frames.map(jsonOf<string[]>);
   }
 
   /** Like firstIds(), for the restricted consumers. */
@@ -147,7 +145,7 @@ export class ConsumerStore {
 
   async pattern(key: string): Promise<StoredPattern | undefined> {
     const [frame] = await this.#frames([PATTERN_PREFIX + key], undefined);
-    return frame === undefined || frameIsTombstone(frame) ? undefined : JSON.parse(textOf(frame));
+    return jsonOf(frame);
   }
 
   /** Stores a consumer over patterns, or deletes it. Rejects like a put. */
@@ -166,7 +164,7 @@ export class ConsumerStore {
    */
   async importedUntilMs(partitions: readonly string[], caller?: RequestCaller): Promise<number[]> {
     const frames = await this.#frames(partitions.map(importedUntilKey), caller);
-    return frames.map((frame) => (frame === undefined ? 0 : Number(textOf(frame))));
+    return frames.map((frame) => jsonOf<number>(frame) ?? 0);
   }
 
   /**
@@ -284,12 +282,14 @@ function fieldsOf(progress: Progress): Progress {
   return { generation, cursor, position, state, startsAfter, sinceMs, principal, owner, leaseMs };
 }
 
-function textOf(frame: Uint8Array): string {
-  return asBuffer(readFrame(frame).value).toString();
+/** The reverse of draftOf(). */
+function jsonOf<Value>(frame: Uint8Array | undefined): Value | undefined {
+  if (frame === undefined || frameIsTombstone(frame)) return undefined;
+  return JSON.parse(asBuffer(readFrame(frame).value).toString());
 }
 
 function parsed(frame: Uint8Array | undefined): StoredConsumer | undefined {
-  if (frame === undefined || frameIsTombstone(frame)) return undefined;
-  const progress: Progress = JSON.parse(textOf(frame));
+  const progress = jsonOf<Progress>(frame);
+  if (frame === undefined || progress === undefined) return undefined;
   return { ...progress, cursor: storedCursor(progress.cursor), version: formatVersion(frameVersion(frame)) };
 }

@@ -201,7 +201,7 @@ export class PatternDispatcher {
       const known = this.#workers.get(request.owner);
       if (known !== undefined) return known;
       const worker = new PatternWorker(request, caller);
-      // Whoever holds a partition keeps all others from it, so the worker's word is not enough.
+      // A worker that holds a partition keeps all others from it, so each claim is checked against the stored position.
       const claimed = request.held.filter((partition) => worker.sees(partition));
       const [positions] = await Promise.all([
         readPositions(stored, this.#name, claimed, caller),

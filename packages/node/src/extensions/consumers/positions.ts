@@ -75,6 +75,6 @@ export function refusalOf(caller: OriginalCaller, guarded: Guarded): MendlogErro
     return undefined;
   return new MendlogError(
     'FORBIDDEN',
-    `the consumer ${name} belongs to whoever first ran it, with a token of another name or with the secret: choose another consumer name, or hand it over with mendlog consumers restrict`,
+    `the consumer ${name} was first run with a token of another name or with the secret: choose another consumer name, or hand it over with mendlog consumers restrict`,
   );
 }

@@ -9,7 +9,7 @@ import type { RangeReads } from '../../quorum/range-reads.ts';
 import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.ts';
 import type { WatchedPartition } from './watched-partition.ts';
 
-export interface CatchUpParts extends CommonParts<'runtime' | 'store' | 'peers'> {
+export interface CatchUpParts extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'> {
   readonly antiEntropy: Pick<AntiEntropy, 'pullNow'>;
   readonly ranges: Pick<RangeReads, 'read'>;
 }
@@ -105,7 +105,8 @@ export class CatchUp {
   }
 
   async #pull(watch: WatchedPartition, owed: Owed): Promise<void> {
-    const { runtime, peers, antiEntropy } = this.#parts;
+    const { runtime, peers, placement, antiEntropy } = this.#parts;
+    const { partition } = watch;
     const setBehind = (isBehind: boolean): void =>
       this.#rounds.change(watch, () => {
         watch.isBehind = isBehind;
@@ -120,8 +121,12 @@ export class CatchUp {
       const slow = runtime.setTimeout(() => setBehind(true), STALL_MS);
       try {
         // @mutation levels-without-pulling
-        if (!(await antiEntropy.pullNow(watch.partition, node))) continue;
-        this.#rounds.change(watch, () => watch.levelWith(node, answer, false));
+        if (!(await antiEntropy.pullNow(partition, node))) continue;
+        const { states } = peers.connectionTo(node).call.peer;
+        const [after] = (
+          await states.query({ asked: [[partition, placement.replicasCounted(partition), 0]] })
+        ).states;
+        if (after) this.#rounds.change(watch, () => watch.pulledFrom(node, answer, after.trimmedTo));
       } catch (thrown) {
         watch.error = toMendlogError(thrown);
       } finally {

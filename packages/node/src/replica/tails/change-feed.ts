@@ -5,9 +5,9 @@ import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { low48 } from '@mendlog/storage/formats';
 import type { Change, ChangesPage, ChangesRequest } from '@mendlog/transport/tail';
-import { trimmedMs } from '../../common/trim-times.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { ReplicaState, StatesRequest, StatesResponse } from '../../protocol/peer-calls/read-calls.ts';
+import { trimmedMs } from '../../repair/anti-entropy/adopt-trim.ts';
 
 interface FeedParts extends CommonParts<'runtime' | 'store'> {
   readonly clocks: { stampMs(): number };

@@ -15,7 +15,7 @@ import { WitnessCalls } from './witness-calls.ts';
 
 export interface LevellerParts
   extends CatchUpParts,
-    CommonParts<'placement' | 'writeTimeoutMs'>,
+    CommonParts<'writeTimeoutMs'>,
     Pick<HandoffLagOptions, 'hints'> {
   readonly clocks: { stampMs(): number };
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncHere' | 'expectInSync' | 'isInSync'>;

@@ -37,6 +37,8 @@ interface Witness {
   level?: { readonly round: number; readonly bound: number; readonly head: number; readonly place: Place };
   /** An answer that this replica is not level with yet. */
   differing?: Answer | undefined;
+  /** An answer whose records were pulled, except for those that the witness had trimmed by the end of the pull. */
+  pulled?: Answer | undefined;
   settledMs?: number | undefined;
 }
 
@@ -49,10 +51,10 @@ export class Watch {
   round = 0;
   /** The last round in which this replica was level with a majority. */
   levelRound = 0;
-  bound = 0;
   own: ReplicaState;
   /** In a serial partition, the published head, and the round in which it was requested. */
   published: { readonly head: number; readonly round: number } | undefined;
+  #bound = 0;
   readonly #witnesses = new Map<string, Witness>();
   /** The last round in which this replica had each of its recent roots. */
   readonly #roots = new Map<number, number>();
@@ -63,6 +65,11 @@ export class Watch {
     this.own = own;
     this.published = isSerial ? { head: 0, round: 0 } : undefined;
     for (const node of others) this.#witnesses.set(node, { head: 0, answeredRound: 0 });
+  }
+
+  /** The owner of a serial partition may have published records in a later epoch, which this replica does not get. */
+  get bound(): number {
+    return Math.min(this.#bound, this.own.head);
   }
 
   /** The witnesses that make a majority with this replica. */
@@ -76,11 +83,16 @@ export class Watch {
     this.#roots.delete(own.root);
     this.#roots.set(own.root, this.round);
     if (this.#roots.size > ROOTS_MAX) this.#roots.delete(this.#roots.keys().next().value as number);
-    for (const [node, { differing }] of this.#witnesses)
-      if (differing !== undefined && this.#hasHad(differing)) this.levelWith(node, differing, true);
+    for (const [node, witness] of this.#witnesses) {
+      const { differing, pulled } = witness;
+      if (pulled !== undefined && pulled.trimmedTo <= own.trimmedTo) {
+        witness.pulled = undefined;
+        this.#levelWith(node, pulled, false);
+      }
+      if (differing !== undefined && this.#hasHad(differing)) this.#levelWith(node, differing, true);
+    }
     if (this.#needed > 0) return;
-    // The owner may have published records in a later epoch, which this replica does not get.
-    this.bound = Math.min(this.published?.head ?? own.head, own.head);
+    this.#bound = this.published?.head ?? own.head;
     this.levelRound = this.published?.round ?? this.round;
   }
 
@@ -99,13 +111,22 @@ export class Watch {
     witness.head = answer?.head ?? 0;
     if (answer === undefined) witness.differing = undefined;
     // @mutation heads-for-roots
-    else if (this.#hasHad(answer)) this.levelWith(node, answer, true);
+    else if (this.#hasHad(answer)) this.#levelWith(node, answer, true);
     // A replica that lags by more than a round trip would never match the latest answer.
     else if ((witness.differing?.head ?? 0) <= this.own.head) witness.differing = answer;
   }
 
+  /**
+   * Notes a pull that began after the answer. What the witness had trimmed by its end may not have come, so the pull
+   * counts once this replica has that trim too, and its readers get a gap.
+   */
+  pulledFrom(node: string, answer: Answer, trimmedTo: number): void {
+    (this.#witnesses.get(node) as Witness).pulled = { ...answer, trimmedTo };
+    this.observe(this.own);
+  }
+
   /** Notes that this replica holds what the witness held. With `isSame`, it has had exactly those records. */
-  levelWith(node: string, answer: Answer, isSame: boolean): void {
+  #levelWith(node: string, answer: Answer, isSame: boolean): void {
     const witness = this.#witnesses.get(node) as Witness;
     const { round, head, settledMs } = answer.question;
     if ((witness.differing?.question.round ?? 0) <= round) witness.differing = undefined;
@@ -119,7 +140,7 @@ export class Watch {
     const levels = [...this.#witnesses.values()].flatMap(({ level }) => level ?? []);
     const ofMajority = (values: number[]): number => values.sort((a, b) => b - a)[this.#needed - 1] ?? 0;
     this.levelRound = Math.max(this.levelRound, ofMajority(levels.map((level) => level.round)));
-    this.bound = Math.max(this.bound, ofMajority(levels.map((level) => level.bound)));
+    this.#bound = Math.max(this.#bound, ofMajority(levels.map((level) => level.bound)));
   }
 
   /** The answers that this replica could become level with by pulling. */

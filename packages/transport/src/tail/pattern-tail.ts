@@ -30,6 +30,7 @@ interface Due extends Change {
 }
 
 const CONCURRENCY = 16;
+const FIRST_DUE_MAX = 1024;
 /** If more partitions are read, the one that has been idle longest loses its cursor, and a change repeats its records. */
 const CURSORS_MAX = 200_000;
 /** In how many partitions the repeats after a failover are hidden. Only those written just before it have any. */
@@ -63,6 +64,8 @@ class PatternTail {
   readonly #delivered = lruCache<string, DeliveredRuns>(REMEMBERED_MAX);
   /** The partitions that wait to be read, oldest first. */
   readonly #due = new Map<string, Due>();
+  /** The first of those. After many deletions, it takes a Map long to find its first key. */
+  #firstDue: string[] = [];
   readonly #reading = new Map<string, Due>();
   /** The counters up to which records since the tail's start were trimmed before it began. */
   readonly #trimmed = new Map<string, number>();
@@ -129,14 +132,21 @@ class PatternTail {
   }
 
   #startReads(): void {
-    for (const [partition, due] of this.#due) {
-      if (this.#reading.size >= CONCURRENCY) return;
-      if (this.#reading.has(partition)) continue;
+    while (this.#reading.size < CONCURRENCY) {
+      const at = this.#oldestDue().findIndex((partition) => !this.#reading.has(partition));
+      if (at < 0) return;
+      const [partition = ''] = this.#firstDue.splice(at, 1);
+      const due = this.#due.get(partition) as Due;
       this.#due.delete(partition);
       if (this.#read.get(partition)?.state === due.state) continue;
       this.#reading.set(partition, due);
       this.#catchUp(due).catch(this.#funnel.fail);
     }
+  }
+
+  #oldestDue(): readonly string[] {
+    if (this.#firstDue.length <= CONCURRENCY) this.#firstDue = [...this.#due.keys().take(FIRST_DUE_MAX)];
+    return this.#firstDue;
   }
 
   async #catchUp(due: Due): Promise<void> {
@@ -164,7 +174,7 @@ class PatternTail {
   }
 
   #cursor(): Cursor {
-    const [oldest] = this.#due.values();
+    const oldest = this.#due.get(this.#oldestDue()[0] ?? '');
     const pending = [...this.#reading.values(), ...(oldest ? [oldest] : [])].map(({ sinceMs }) => sinceMs);
     // @mutation pattern-cursor-passes-unread
     return atTime(Math.floor(Math.max(this.#startMs, Math.min(this.#knownMs, ...pending))));

@@ -39,6 +39,8 @@ export const GATE = slow(
   'packages/storage/test/old-formats/migration',
   'tests/cluster/earlier-release',
   'packages/transfer/test/cluster-backup',
+  // A caller gets only what its token allows.
+  'packages/node/test/api/access/access',
 );
 
 /** A file belongs to the first shard that matches it. */

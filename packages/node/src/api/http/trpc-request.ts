@@ -2,7 +2,7 @@
  * Serves the queries and mutations of tRPC's `httpLink` and `httpBatchLink` directly on node:http, with the router's own
  * procedures and error shapes. tRPC's adapter converts each request to a Fetch API request, which costs three times as
  * much as the rest of the call. The adapter serves everything else: subscriptions, streamed batches, and unusual or
- * malformed requests. trpc-request.test.ts checks that the two give the same responses.
+ * malformed requests. trpc-request.slow.test.ts checks that the two give the same responses.
  */
 
 import type { IncomingMessage } from 'node:http';

@@ -178,7 +178,7 @@ test.each(['open', 'tokens'])(
     const all = await fc.sample(requests(authorization), { numRuns: scaled(300), seed: SEED });
     for (const request of all) {
       const [ours, theirs] = [await send(site.direct, request), await send(site.adapter, request)];
-      const label = `${request.method} ${request.target}; ${replay('packages/node/test/api/http/trpc-request.test.ts')}`;
+      const label = `${request.method} ${request.target}; ${replay('packages/node/test/api/http/trpc-request.slow.test.ts')}`;
       expect(ours.response, label).toEqual(theirs.response);
       expect(theirs.isDirect, label).toBe(false);
       if (ours.isDirect) statuses.add(ours.response.status);

@@ -79,6 +79,15 @@ export function mayWorkElsewhere({ code }: MendlogError): boolean {
   return ELSEWHERE.has(code);
 }
 
+function clientClosed(): MendlogError {
+  return new MendlogError('CLOSED', 'the client is closed');
+}
+
+function orThrow(picked: NodeConnection | MendlogError): NodeConnection {
+  if (picked instanceof MendlogError) throw picked;
+  return picked;
+}
+
 export class NodePool {
   readonly runtime: Runtime;
   readonly #network: NetworkPorts;
@@ -226,21 +235,26 @@ export class NodePool {
 
   /** Throws CLOSED if the client is closed. */
   expectOpen(): void {
-    if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
+    if (this.#closed) throw clientClosed();
   }
 
   /** Picks the connection for a partition's calls. Throws UNREACHABLE or CLOSED; nothing was sent. */
   pick(partition: string): NodeConnection {
-    return this.#pick(partition, this.#allows);
+    return orThrow(this.#pick(partition, this.#allows));
   }
 
   /** Like `pick()`, but does not use up a circuit breaker's trial request. */
   peek(partition: string): NodeConnection {
+    return orThrow(this.tryPeek(partition));
+  }
+
+  /** Like `peek()`, but returns the error instead of throwing it. */
+  tryPeek(partition: string): NodeConnection | MendlogError {
     return this.#pick(partition, this.#wouldAllow);
   }
 
-  #pick(partition: string, allows: (connection: NodeConnection) => boolean): NodeConnection {
-    this.expectOpen();
+  #pick(partition: string, allows: (connection: NodeConnection) => boolean): NodeConnection | MendlogError {
+    if (this.#closed) return clientClosed();
     const replicas = this.#replicaSetOf(partition);
     for (const connection of replicas)
       if (this.#isPreferred(connection) && allows(connection)) return connection;
@@ -255,7 +269,7 @@ export class NodePool {
     // If every circuit is open, use a node anyway: its error is the best explanation.
     const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
-    throw this.#noneOpen(
+    return this.#noneOpen(
       this.#open.length === 0
         ? 'no node can be reached'
         : 'no node can be reached that knows the last membership change (if the cluster was replaced by a single node, create a new client)',
@@ -439,7 +453,7 @@ export class NodePool {
 
   /** The error for a call that could not be sent on this connection. */
   whyClosed({ failure, url }: NodeConnection): MendlogError {
-    if (this.#closed) return new MendlogError('CLOSED', 'the client is closed');
+    if (this.#closed) return clientClosed();
     return failure ?? new MendlogError('UNREACHABLE', `no connection to ${url}`);
   }
 

@@ -1,5 +1,5 @@
 /** Subscribes on the client's connections. Any node or gateway takes a tail, and passes it to a replica. */
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { Subscription } from '@mendlog/transport/calls';
 import { itemsOf } from '@mendlog/transport/items';
@@ -68,12 +68,9 @@ class TailMoves {
   }
 
   #hasBetter(partition: string, connection: NodeConnection): boolean {
-    try {
-      return this.#pool.peek(partition) !== connection;
-    } catch {
-      // No node can take a new tail, so this one stays.
-      return false;
-    }
+    const best = this.#pool.tryPeek(partition);
+    // If no node can take a new tail, this one stays.
+    return !(best instanceof MendlogError) && best !== connection;
   }
 }
 
@@ -113,12 +110,8 @@ export function tailSourceOf(pool: NodePool, windowBytes?: number): TailSource {
       subscribe(request.partition, ({ call }) => call.batches.follow, request, signal),
     changes: (request, signal) => subscribe('', ({ call }) => call.batches.changes, request, signal),
     expectAccess() {
-      try {
-        pool.peek('');
-      } catch (thrown) {
-        const error = toMendlogError(thrown);
-        if (error.code === 'CLOSED' || !isTransient(error)) throw error;
-      }
+      const found = pool.tryPeek('');
+      if (found instanceof MendlogError && (found.code === 'CLOSED' || !isTransient(found))) throw found;
     },
   };
 }

@@ -28,10 +28,11 @@ import { RetentionAdmin } from './admin/retention-admin.ts';
 import {
   type CreatedToken,
   type CreateTokenOptions,
+  createToken,
+  listTokens,
   type RevokedToken,
-  TOKEN_OPTION_NAMES,
+  revokeToken,
   type Token,
-  TokenAdmin,
 } from './admin/token-admin.ts';
 import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.ts';
 import { ConditionalWrites } from './conditions/conditional-writes.ts';
@@ -55,8 +56,7 @@ import {
 } from './consumers/handlers.ts';
 import { runningConsumersOf } from './consumers/running-consumers.ts';
 import { copyOptions } from './copy-options.ts';
-import type { TailedRecord } from './partition.ts';
-import { type ConsumedRecord, Partition } from './partition.ts';
+import { type ConsumedRecord, Partition, type TailedRecord } from './partition.ts';
 import { abortableIterator } from './reads/abortable-iterator.ts';
 import { batchingIdReads } from './reads/id-read-batcher.ts';
 import { KeyReadBatcher } from './reads/key-read-batcher.ts';
@@ -275,23 +275,18 @@ export function createClientOn(
   const consistency = copyOptions(options.consistency);
   const seen = new SeenCounters();
   const batcher = new WriteBatcher(pool, seen, retries);
-  const gets = new KeyReadBatcher(pool, timeoutMs);
-  const reads = batchingIdReads(pool);
   const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);
-  const keyed = new KeyedAppends(pool, { seen, batcher, retries });
-  const conditional = new ConditionalWrites(pool, batcher, retries);
-  const modifier = new KeyModifier(network.runtime);
   const shared = {
     consistency,
     pool,
     batcher,
-    keyed,
-    conditional,
-    modifier,
+    keyed: new KeyedAppends(pool, { seen, batcher, retries }),
+    conditional: new ConditionalWrites(pool, batcher, retries),
+    modifier: new KeyModifier(network.runtime),
     pending,
-    gets,
-    reads,
+    gets: new KeyReadBatcher(pool),
+    reads: batchingIdReads(pool),
     seen,
     changes,
   };
@@ -342,15 +337,6 @@ export function createClientOn(
   }
 
   const searches = new Searches(pool, consistency);
-  const tokenChanges = new TokenAdmin(pool);
-
-  async function createToken(name: string, options: CreateTokenOptions) {
-    checkNames('createToken', options, TOKEN_OPTION_NAMES);
-    return await tokenChanges.create(name, copyOptions(options));
-  }
-
-  const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);
-  const revokeToken = (id: string, options: ChangeOptions = {}) => tokenChanges.revoke(id, options);
   const closeOnce = async (): Promise<void> => {
     // Handlers may write through this client, so writes are accepted until they have returned.
     const stopping = running.stop(timeoutMs);
@@ -374,9 +360,9 @@ export function createClientOn(
     ensurePartition: (name, options) => ensurePartition(pool, name, options),
     ready: (options) => clusterReady(pool, options),
     health: (options) => clusterHealth(pool, options),
-    createToken,
-    tokens,
-    revokeToken,
+    createToken: (name, options) => createToken(pool, name, options),
+    tokens: (options) => listTokens(pool, options),
+    revokeToken: (id, options) => revokeToken(pool, id, options),
     retention: new RetentionAdmin(pool),
     consumers: new ConsumerAdmin(pool),
     cluster: new ClusterAdmin(pool),

@@ -77,7 +77,7 @@ import { flattenPages } from './reads/flatten-pages.ts';
 import type { ReadById } from './reads/id-read-batcher.ts';
 import type { KeyReadBatcher } from './reads/key-read-batcher.ts';
 import { type ReadRecord, RecordDecoder } from './reads/record-decoder.ts';
-import { type Entry, listEntries, type RecordSource, scanRecords } from './reads/record-listings.ts';
+import { type Entry, listedPages, type RecordSource, scannedPages } from './reads/record-listings.ts';
 import {
   type CursoredPage,
   pagesOfPartition,
@@ -85,6 +85,7 @@ import {
   type TailOptions,
 } from './reads/tail-options.ts';
 import type { KeyedAppends } from './writes/idempotency-key-appends.ts';
+import type { KeyedAppend } from './writes/keyed-requests.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
 import type { SeenCounters } from './writes/seen-counters.ts';
 import { allStored, expectAllStored, settled, type WriteSettled } from './writes/settled-writes.ts';
@@ -184,12 +185,7 @@ export class Partition<T, Input = never> {
       const bytes = encoded(codec, value);
       if (key === undefined) return this.#write(newAppendDraft(pool.runtime, this.name, bytes), options);
       pending.expectOpen();
-      const append = {
-        ...this.#how(options),
-        partition: this.name,
-        key,
-        value: draftOf({ value: Buffer.from(bytes) }).value,
-      };
+      const append = this.#keyedAppend(key, bytes, options);
       return pending.track(keyed.append(append).catch(failAs('append', this.name)));
     });
   }
@@ -206,13 +202,9 @@ export class Partition<T, Input = never> {
     checkNames('appendAll', options, OPTION_NAMES.append);
     const ifHead = expectedHeadOf(this.name, options);
     const { idempotencyKey: key } = options;
+    const allOf = async (appends: Promise<WriteResult>[]) => allStored(await settled(appends, options));
     if (ifHead === undefined && key === undefined)
-      return allStored(
-        await settled(
-          Array.from(values, (value) => this.append(value, options)),
-          options,
-        ),
-      );
+      return await allOf(Array.from(values, (value) => this.append(value, options)));
     const all = [...values];
     // This is known at once, so that the values keep their place among the partition's writes.
     let isTooLarge = false;
@@ -231,16 +223,10 @@ export class Partition<T, Input = never> {
     // A key means the same with and without `ifHead`. Values that are too many for one write cannot have had one.
     if (this.#defaultHow.isSerial && all.length > 0) {
       const whole = appendWhole();
-      if (isTooLarge) whole.catch(() => {});
-      else
-        return allStored(
-          await settled(
-            all.map(async (_, i) => (await whole)[i] as WriteResult),
-            options,
-          ),
-        );
+      if (!isTooLarge) return await allOf(all.map(async (_, i) => (await whole)[i] as WriteResult));
+      whole.catch(() => {});
     }
-    return allStored(await settled(this.#appendKeyed(all, options), options));
+    return await allOf(this.#appendKeyed(all, options));
   }
 
   /**
@@ -254,19 +240,19 @@ export class Partition<T, Input = never> {
         checkIdempotencyKey(options.idempotencyKey);
         checkSignal(options.signal);
         pending.expectOpen();
-        const { value } = draftOf({ value: Buffer.from(encoded(codec, given)) });
-        return {
-          ...this.#how(options),
-          partition: this.name,
-          key: optionsAt(options, index).idempotencyKey ?? '',
-          value,
-        };
+        const key = optionsAt(options, index).idempotencyKey ?? '';
+        return this.#keyedAppend(key, encoded(codec, given), options);
       } catch (thrown) {
         return toMendlogError(thrown);
       }
     });
     const fail = failAs('append', this.name, options.signal);
     return keyed.appendAll(appends).map((appending) => pending.track(appending.catch(fail)));
+  }
+
+  #keyedAppend(key: string, borrowed: Uint8Array, options: WriteOptions): KeyedAppend {
+    const { value } = draftOf({ value: Buffer.from(borrowed) });
+    return { ...this.#how(options), partition: this.name, key, value };
   }
 
   /**
@@ -298,12 +284,8 @@ export class Partition<T, Input = never> {
     return this.#promised('put', options, () => {
       checkNames('put', options, OPTION_NAMES.write);
       checkKey(key);
-      if (expectedOf(this.name, options) !== undefined) {
-        const { ifAbsent, ifVersion } = options;
-        return this.#writeAll('put', [{ put: key, value, ifAbsent, ifVersion }], withoutKey(options)).then(
-          only,
-        );
-      }
+      if (expectedOf(this.name, options) !== undefined)
+        return this.#writeIf('put', { put: key, value }, options);
       return this.#write(draftOf({ key, value: encoded(this.#options.codec, value) }), options);
     });
   }
@@ -313,12 +295,8 @@ export class Partition<T, Input = never> {
     return this.#promised('delete', options, () => {
       checkNames('delete', options, OPTION_NAMES.write);
       checkKey(key);
-      if (expectedOf(this.name, options) !== undefined) {
-        const { ifAbsent, ifVersion } = options;
-        return this.#writeAll('delete', [{ delete: key, ifAbsent, ifVersion }], withoutKey(options)).then(
-          only,
-        );
-      }
+      if (expectedOf(this.name, options) !== undefined)
+        return this.#writeIf('delete', { delete: key }, options);
       return this.#write(draftOf({ key, tombstone: true, value: NO_VALUE }), options);
     });
   }
@@ -427,7 +405,8 @@ export class Partition<T, Input = never> {
   async read(id: string | number, options: CallOptions = {}): Promise<ReadRecord<T> | undefined> {
     try {
       checkNames('read', options, OPTION_NAMES.read);
-      const text = recordIdText(id);
+      const text = String(id);
+      parseRecordId(text);
       const { consistency = this.#options.consistency, signal } = options;
       const frames = await untilAborted(signal, () =>
         this.#options.reads(this.name, text, copyOptions(consistency)),
@@ -453,7 +432,7 @@ export class Partition<T, Input = never> {
    * is lost, or if the keys exceed 64 MiB and one is written meanwhile.
    */
   scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
-    return scanRecords(this.#source, copyOptions(options));
+    return flattenPages(scannedPages(this.#source, copyOptions(options)));
   }
 
   /**
@@ -462,7 +441,7 @@ export class Partition<T, Input = never> {
    * Throws like `get()`, or CONFLICT if a snapshot exceeds 64 MiB and one of its keys is written meanwhile.
    */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
-    return listEntries(this.#source, copyOptions(options));
+    return flattenPages(listedPages(this.#source, copyOptions(options)));
   }
 
   /**
@@ -612,6 +591,12 @@ export class Partition<T, Input = never> {
     }
   }
 
+  /** Sends a put or delete with its condition. It leaves out an `idempotencyKey`, which these calls do not take. */
+  #writeIf(call: string, write: AtomicWrite<T | Input>, options: PutOptions): Promise<WriteResult> {
+    const { ifAbsent, ifVersion, consistency, signal } = options;
+    return this.#writeAll(call, [{ ...write, ifAbsent, ifVersion }], { consistency, signal }).then(only);
+  }
+
   #writeAll(
     call: string,
     writes: readonly AtomicWrite<T | Input>[],
@@ -676,11 +661,6 @@ function only(results: readonly WriteResult[]): WriteResult {
   return results[0] as WriteResult;
 }
 
-/** Leaves out an `idempotencyKey`, which a put or delete does not take. */
-function withoutKey({ consistency, signal }: WriteOptions): WriteAllOptions {
-  return { consistency, signal };
-}
-
 const NO_VALUE = new Uint8Array(0);
 
 function encoded<T>(codec: Codec<unknown, T>, value: T): Uint8Array {
@@ -697,12 +677,6 @@ function encoded<T>(codec: Codec<unknown, T>, value: T): Uint8Array {
 function checkKey(key: string): void {
   if (typeof key !== 'string')
     throw new MendlogError('BAD_REQUEST', `key must be a string, not ${typeof key}`);
-}
-
-function recordIdText(id: string | number): string {
-  const text = String(id);
-  parseRecordId(text);
-  return text;
 }
 
 function notPairs(): MendlogError {

@@ -20,12 +20,7 @@ import { isTemporary } from '@mendlog/transport/waiting';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { readAny, requestAny } from './any-node.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
-import {
-  callVerification,
-  type ProofOptions,
-  type VerifyOptions,
-  verifyReplicas,
-} from './verification-calls.ts';
+import { type ProofOptions, proofStatus, type VerifyOptions, verifyReplicas } from './verification-calls.ts';
 import { type WipeOptions, wipeCluster } from './wipe.ts';
 
 export interface WaitOptions extends ChangeOptions {
@@ -167,12 +162,7 @@ export class ClusterAdmin {
   /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */
   async proof(options: ProofOptions = {}): Promise<ProofStatus> {
     checkNames('proof', options, PROOF_NAMES);
-    const { partition: partitionId, signal, ...page } = options;
-    return await callVerification(
-      this.#pool,
-      ({ status }, how) => status.query({ partitionId, ...page }, how),
-      signal,
-    );
+    return await proofStatus(this.#pool, options);
   }
 
   /** Lists the repair jobs of all nodes with their progress, newest first. */

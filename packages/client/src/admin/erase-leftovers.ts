@@ -3,7 +3,7 @@ import { LIMITS, MendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { callUpgraded } from '@mendlog/transport/previous-release';
-import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { ChangeOptions } from './partition-options.ts';
 
 /** The timeout of an erase request. It is long because the nodes may have to decode a block for each record. */
@@ -90,16 +90,7 @@ export function callForErasure<Result>(
   signal: AbortSignal | undefined,
   send: (call: NodeCalls) => Promise<Result>,
 ): Promise<Result | undefined> {
-  return untilAborted(signal, () =>
-    pool.read(
-      '',
-      (first) =>
-        callUpgraded(
-          first,
-          (tried) => pool.pickOther('', tried),
-          ({ call }) => send(call),
-        ),
-      signal,
-    ),
-  );
+  const pickOther = (tried: readonly NodeConnection[]) => pool.pickOther('', tried);
+  const sendFrom = (first: NodeConnection) => callUpgraded(first, pickOther, ({ call }) => send(call));
+  return untilAborted(signal, () => pool.read('', sendFrom, signal));
 }

@@ -1,8 +1,9 @@
 /** Creates, lists and revokes access tokens through any node. */
 
-import { MendlogError, namesOf } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { copyOptions } from '../copy-options.ts';
 import { requestAny } from './any-node.ts';
 import { type ChangeOptions, signalOf } from './partition-options.ts';
 
@@ -37,7 +38,7 @@ export interface RevokedToken extends Token {
   readonly unconfirmed?: readonly string[] | undefined;
 }
 
-export const TOKEN_OPTION_NAMES = namesOf<CreateTokenOptions>({
+const OPTION_NAMES = namesOf<CreateTokenOptions>({
   read: true,
   append: true,
   put: true,
@@ -50,45 +51,34 @@ export const TOKEN_OPTION_NAMES = namesOf<CreateTokenOptions>({
   signal: true,
 });
 
-export class TokenAdmin {
-  readonly #pool: NodePool;
+export async function createToken(
+  pool: NodePool,
+  name: string,
+  given: CreateTokenOptions,
+): Promise<CreatedToken> {
+  checkNames('createToken', given, OPTION_NAMES);
+  const { signal, expiresAt, ...options } = copyOptions(given);
+  // An undefined prefix would not be sent, and most likely comes from a user who has no tenant.
+  if ('prefix' in options && options.prefix === undefined)
+    throw new MendlogError('BAD_REQUEST', 'the prefix is undefined: omit it to grant access to all tenants');
+  const input = { name, ...options, ...(expiresAt !== undefined && { expiresAt: expiresAt.getTime() }) };
+  const created = await requestAny(pool, signal, ({ tokens }) => tokens.create.mutate(input, { signal }));
+  return { ...dated(created), token: created.token };
+}
 
-  constructor(pool: NodePool) {
-    this.#pool = pool;
-  }
+export async function listTokens(pool: NodePool, options: ChangeOptions = {}): Promise<Token[]> {
+  const signal = signalOf('tokens', options);
+  const list = await requestAny(pool, signal, ({ tokens }) => tokens.list.query(undefined, { signal }));
+  return list.tokens.map(dated);
+}
 
-  async create(name: string, { signal, expiresAt, ...options }: CreateTokenOptions): Promise<CreatedToken> {
-    // An undefined prefix would not be sent, and most likely comes from a user who has no tenant.
-    if ('prefix' in options && options.prefix === undefined)
-      throw new MendlogError(
-        'BAD_REQUEST',
-        'the prefix is undefined: omit it to grant access to all tenants',
-      );
-    const input = {
-      name,
-      ...options,
-      ...(expiresAt === undefined ? {} : { expiresAt: expiresAt.getTime() }),
-    };
-    const created = await requestAny(this.#pool, signal, ({ tokens }) =>
-      tokens.create.mutate(input, { signal }),
-    );
-    return { ...dated(created), token: created.token };
-  }
-
-  async list(options: ChangeOptions): Promise<Token[]> {
-    const signal = signalOf('tokens', options);
-    const list = await requestAny(this.#pool, signal, ({ tokens }) =>
-      tokens.list.query(undefined, { signal }),
-    );
-    return list.tokens.map(dated);
-  }
-
-  async revoke(id: string, options: ChangeOptions): Promise<RevokedToken> {
-    const signal = signalOf('revokeToken', options);
-    return dated(
-      await requestAny(this.#pool, signal, ({ tokens }) => tokens.revoke.mutate({ id }, { signal })),
-    );
-  }
+export async function revokeToken(
+  pool: NodePool,
+  id: string,
+  options: ChangeOptions = {},
+): Promise<RevokedToken> {
+  const signal = signalOf('revokeToken', options);
+  return dated(await requestAny(pool, signal, ({ tokens }) => tokens.revoke.mutate({ id }, { signal })));
 }
 
 function dated({ createdAt, expiresAt, ...fields }: TokenFacts): Token {

@@ -2,7 +2,7 @@
  * Sends the calls of `client.cluster.verify()` and `proof()`, which any node can serve for the whole
  * cluster.
  */
-import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
+import type { DeepProgress, ProofStatus, Verification } from '@mendlog/node';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { readAny } from './any-node.ts';
 import type { ChangeOptions } from './partition-options.ts';
@@ -48,19 +48,18 @@ const TIMEOUT_MS = 120_000;
  */
 export async function verifyReplicas(pool: NodePool, options: VerifyOptions): Promise<Verification> {
   const { partition: partitionId, limit, deep, bytesPerSecondMax, onProgress, signal } = options;
+  const how = { signal, timeoutMs: TIMEOUT_MS };
   for (let cursor: string | undefined; ;) {
     const input = { partitionId, limit, bytesPerSecondMax, ...(deep && { deep, cursor, waitMs: 0 }) };
-    const result = await callVerification(pool, ({ verify }, how) => verify.query(input, how), signal);
+    const result = await readAny(pool, signal, ({ proof }) => proof.verify.query(input, how));
     if (result.deep !== undefined) onProgress?.(result.deep);
     if (result.next === undefined) return result;
     cursor = result.next;
   }
 }
 
-export function callVerification<Result>(
-  pool: NodePool,
-  send: (proof: NodeCalls['proof'], options: ChangeOptions & { timeoutMs: number }) => Promise<Result>,
-  signal: AbortSignal | undefined,
-): Promise<Result> {
-  return readAny(pool, signal, ({ proof }) => send(proof, { signal, timeoutMs: TIMEOUT_MS }));
+export function proofStatus(pool: NodePool, options: ProofOptions): Promise<ProofStatus> {
+  const { partition: partitionId, signal, ...page } = options;
+  const how = { signal, timeoutMs: TIMEOUT_MS };
+  return readAny(pool, signal, ({ proof }) => proof.status.query({ partitionId, ...page }, how));
 }

@@ -259,13 +259,7 @@ export class NodePool {
     for (const connection of replicas)
       if (this.#isPreferred(connection) && allows(connection)) return connection;
     for (const connection of replicas)
-      if (
-        connection.isResponsive &&
-        !this.isBypassed(connection) &&
-        this.#belongs(connection) &&
-        allows(connection)
-      )
-        return connection;
+      if (this.#isUsable(connection) && allows(connection)) return connection;
     // If every circuit is open, use a node anyway: its error is the best explanation.
     const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
@@ -276,13 +270,12 @@ export class NodePool {
     );
   }
 
+  #isUsable(connection: NodeConnection): boolean {
+    return connection.isResponsive && !this.isBypassed(connection) && this.#belongs(connection);
+  }
+
   #isPreferred(connection: NodeConnection): boolean {
-    return (
-      connection.aside === undefined &&
-      connection.isResponsive &&
-      !this.isBypassed(connection) &&
-      this.#belongs(connection)
-    );
+    return connection.aside === undefined && this.#isUsable(connection);
   }
 
   /**
@@ -375,11 +368,11 @@ export class NodePool {
     for (let connection = this.pick(partition); ;) {
       try {
         const result = await send(connection);
-        this.recordOutcome({ connection });
+        this.recordOutcome(connection);
         return result;
       } catch (thrown) {
         const error = toMendlogError(thrown);
-        this.recordOutcome({ connection, error });
+        this.recordOutcome(connection, error);
         tried.push(connection);
         const next = mayRepeat(error) ? this.pickForRetry(partition, tried, error) : undefined;
         if (next === undefined) return await this.rejectLater(thrown);
@@ -389,13 +382,7 @@ export class NodePool {
   }
 
   /** Reports an outcome to the circuit breaker. `error` is undefined if any part of the request succeeded. */
-  recordOutcome({
-    connection,
-    error,
-  }: {
-    connection: NodeConnection;
-    error?: MendlogError | undefined;
-  }): void {
+  recordOutcome(connection: NodeConnection, error?: MendlogError): void {
     const breaker = this.#breakers.get(connection);
     if (error === undefined) breaker?.succeeded();
     else breaker?.failed(error, this.runtime.now());
@@ -472,7 +459,7 @@ export class NodePool {
     for (const connection of this.#connections.values()) {
       if (!connection.isOpen || !this.#belongs(connection) || !isWanted(connection)) continue;
       if (connection.isResponsive && !this.isBypassed(connection)) return connection;
-      if (connection.isOpen) silent ??= connection;
+      silent ??= connection;
     }
     return silent;
   }

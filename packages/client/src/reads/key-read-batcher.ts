@@ -44,14 +44,12 @@ interface Lane {
 export class KeyReadBatcher {
   readonly #pool: NodePool;
   readonly #lanes = new Map<NodeConnection, Map<string, Lane>>();
-  readonly #timeoutMs: number;
   #waiting = 0;
   #isScheduled = false;
 
-  /** `timeoutMs` includes the time that a get spends queued. */
-  constructor(pool: NodePool, timeoutMs: number) {
+  /** The pool's `timeoutMs` includes the time that a get spends queued. */
+  constructor(pool: NodePool) {
     this.#pool = pool;
-    this.#timeoutMs = timeoutMs;
   }
 
   /** Returns the frame of the key's record, which is a tombstone if the key was deleted. */
@@ -80,7 +78,7 @@ export class KeyReadBatcher {
     const nowMs = this.#pool.runtime.now();
     if (this.#waiting >= LIMITS.readQueueMax || !lane.queue.hasCapacity(key.length))
       throw lane.queue.refusal(nowMs);
-    get.deadlineMs = nowMs + this.#timeoutMs;
+    get.deadlineMs = nowMs + this.#pool.timeoutMs;
     lane.queue.add(get, key.length, nowMs);
     this.#waiting++;
     this.#schedule();
@@ -109,18 +107,13 @@ export class KeyReadBatcher {
   #laneOf(connection: NodeConnection, level: Level | undefined): Lane {
     const lanes = this.#lanes.getOrInsertComputed(connection, () => new Map());
     const name = level === undefined ? '' : levelText(level);
-    return lanes.getOrInsertComputed(name, () => this.#newLane(connection, level));
-  }
-
-  #newLane(connection: NodeConnection, level: Level | undefined): Lane {
-    const queue = new BoundedQueue<PendingGet>(queueBounds('reads', this.#timeoutMs));
-    return {
+    return lanes.getOrInsertComputed(name, () => ({
       connection,
       level,
-      queue,
+      queue: new BoundedQueue(queueBounds('reads', this.#pool.timeoutMs)),
       overflow: [],
       pacer: new RequestPacer(this.#pool.runtime, () => this.#schedule()),
-    };
+    }));
   }
 
   #pump(lane: Lane): void {
@@ -160,7 +153,7 @@ export class KeyReadBatcher {
         ...traceOf(batch),
       });
       const error = failed.length < batch.length ? undefined : failed[0]?.[1];
-      this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
+      this.#pool.recordOutcome(connection, error && MendlogError.fromShape(error));
       const failures = failed.length === 0 ? undefined : new Map(failed);
       const isTruncated = failures !== undefined && frames.some(({ length }) => length > 0);
       const overflow: PendingGet[] = [];
@@ -178,7 +171,7 @@ export class KeyReadBatcher {
       this.#waiting += overflow.length;
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      this.#pool.recordOutcome({ connection, error });
+      this.#pool.recordOutcome(connection, error);
       for (const get of batch) this.#failed(get, connection, error);
     }
   }

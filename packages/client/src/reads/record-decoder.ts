@@ -17,7 +17,7 @@ export interface ReadRecord<T> {
   readonly value: T;
 }
 
-export interface RecordDecoderOptions<T> {
+interface RecordDecoderOptions<T> {
   readonly partition: string;
   readonly codec: Pick<Codec<T>, 'decode'>;
   readonly seen: SeenCounters;

@@ -21,7 +21,6 @@ import {
   type ScanOptions,
 } from '../call-options.ts';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { flattenPages } from './flatten-pages.ts';
 import { PartitionReads } from './partition-reads.ts';
 import type { ReadRecord, RecordDecoder } from './record-decoder.ts';
 import { Snapshot } from './snapshot.ts';
@@ -39,21 +38,7 @@ export interface RecordSource<T> {
 
 type Page<Record> = Generator<Record, void, undefined>;
 
-export function scanRecords<T>(
-  source: RecordSource<T>,
-  options: ScanOptions,
-): AsyncGenerator<ReadRecord<T>, void, undefined> {
-  return flattenPages(scanned(source, options));
-}
-
-export function listEntries<T>(
-  source: RecordSource<T>,
-  options: EntriesOptions,
-): AsyncGenerator<Entry<T>, void, undefined> {
-  return flattenPages(listed(source, options));
-}
-
-async function* scanned<T>(
+export async function* scannedPages<T>(
   source: RecordSource<T>,
   options: ScanOptions,
 ): AsyncGenerator<Page<ReadRecord<T>>> {
@@ -81,7 +66,10 @@ async function* scanned<T>(
   for await (const frames of pages) yield recordsOf(source, frames, options);
 }
 
-async function* listed<T>(source: RecordSource<T>, options: EntriesOptions): AsyncGenerator<Page<Entry<T>>> {
+export async function* listedPages<T>(
+  source: RecordSource<T>,
+  options: EntriesOptions,
+): AsyncGenerator<Page<Entry<T>>> {
   if (typeof options !== 'object')
     throw new MendlogError('BAD_REQUEST', 'entries takes options, such as { prefix }');
   checkNames('entries', options, OPTION_NAMES.entries);

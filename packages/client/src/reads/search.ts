@@ -75,7 +75,6 @@ const QUERY_OPTION_NAMES = namesOf<QueryOptions>({
 const CHECK_MS = 500;
 /** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
 const CONNECT_MS = 1000;
-const printWarning = warnOnce('MENDLOG_SEARCH');
 
 export class Searches {
   readonly #pool: NodePool;
@@ -228,13 +227,11 @@ function jsonOrText(text: string): unknown {
 }
 
 const WARNED_MAX = 100;
+const warned = new Set<string>();
 
-/** Returns a function that emits each message once, up to WARNED_MAX messages. */
-function warnOnce(code: string): (message: string) => void {
-  const warned = new Set<string>();
-  return (message) => {
-    if (warned.has(message) || warned.size >= WARNED_MAX) return;
-    warned.add(message);
-    process.emitWarning(message, { code });
-  };
+/** Emits each message once, up to WARNED_MAX messages. */
+function printWarning(message: string): void {
+  if (warned.has(message) || warned.size >= WARNED_MAX) return;
+  warned.add(message);
+  process.emitWarning(message, { code: 'MENDLOG_SEARCH' });
 }

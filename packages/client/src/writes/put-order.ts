@@ -38,14 +38,10 @@ export class PutOrder {
   readonly #holds = new Map<string, WaitingRuns>();
   /** The partitions whose held runs may be free to go. */
   readonly #due = new Set<string>();
-  #heldRecords = 0;
+  heldRecords = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-  }
-
-  get heldRecords(): number {
-    return this.#heldRecords;
   }
 
   get held(): WriteRun[] {
@@ -108,7 +104,7 @@ export class PutOrder {
       hold.runs.push(run);
       hold.first = Math.min(hold.first, run.sequence);
       this.#holds.set(partition, hold);
-      this.#heldRecords += run.records;
+      this.heldRecords += run.records;
       return false;
     });
   }
@@ -121,7 +117,7 @@ export class PutOrder {
       return runs;
     });
     this.#due.clear();
-    for (const { records } of released) this.#heldRecords -= records;
+    for (const { records } of released) this.heldRecords -= records;
     return released;
   }
 

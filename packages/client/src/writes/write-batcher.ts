@@ -252,22 +252,18 @@ export class WriteBatcher {
   }
 
   #laneOf(connection: NodeConnection): Lane {
-    let lane = this.#lanes.get(connection);
-    if (lane === undefined) {
-      const queue = new RunQueue(queueBounds('writes', this.#timeoutMs));
-      lane = { connection, queue, pacer: this.#newPacer() };
-      this.#lanes.set(connection, lane);
-    }
-    return lane;
+    return this.#lanes.getOrInsertComputed(connection, this.#newLane);
   }
 
-  #newPacer(): RequestPacer {
-    return new RequestPacer(
+  readonly #newLane = (connection: NodeConnection): Lane => ({
+    connection,
+    queue: new RunQueue(queueBounds('writes', this.#timeoutMs)),
+    pacer: new RequestPacer(
       this.#pool.runtime,
       () => this.#schedule(),
       () => this.#isAnyResponseDue(),
-    );
-  }
+    ),
+  });
 
   #isAnyResponseDue(): boolean {
     for (const { pacer } of this.#lanes.values()) if (pacer.expectsResponse) return true;
@@ -384,13 +380,8 @@ export class WriteBatcher {
     for (const rejected of this.#rejected.takeDue()) {
       for (const run of rejected.writes) {
         const other = run.deadlineMs > nowMs && this.#pool.pickOther(run.partition, run.tried);
-        if (!other) {
-          this.#fail(run, rejected.error);
-          continue;
-        }
-        const lane = this.#laneOf(other);
-        const runs = moved.getOrInsert(lane, []);
-        runs.push(run);
+        if (other) moved.getOrInsert(this.#laneOf(other), []).push(run);
+        else this.#fail(run, rejected.error);
       }
     }
     for (const [lane, runs] of moved) this.#requeue(lane, runs);
@@ -449,9 +440,7 @@ export class WriteBatcher {
   /** Holds the runs that must wait for an earlier put, and returns the others. */
   #withoutHeld(runs: WriteRun[]): WriteRun[] {
     if (this.#order.heldRecords === 0 && !runs.some(({ hasPutKeys }) => hasPutKeys)) return runs;
-    const admitted = [...groupValues(runs, (run) => [run.partition, run])].flatMap(([, group]) =>
-      this.#order.admit(group),
-    );
+    const admitted = grouped(runs).flatMap((group) => this.#order.admit(group));
     return admitted.length === runs.length ? runs : admitted.sort((a, b) => a.sequence - b.sequence);
   }
 
@@ -491,11 +480,10 @@ export class WriteBatcher {
         mayAbandon,
         ...traceOf(batch),
       });
-      const error = outcomes.every(isError) ? outcomes[0] : undefined;
-      this.#pool.recordOutcome({ connection, error });
+      this.#pool.recordOutcome(connection, outcomes.every(isError) ? outcomes[0] : undefined);
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      this.#pool.recordOutcome({ connection, error });
+      this.#pool.recordOutcome(connection, error);
       // The client was closed while the request was in flight.
       const isUnknown = error.code === 'CLOSED';
       const why = 'the client was closed before the response arrived: the outcome is unknown';

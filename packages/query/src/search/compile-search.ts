@@ -30,26 +30,14 @@ export function prepareSearch(
   matcher: Matcher,
   { partition, query, detection }: SearchDefinition,
 ): (goal: SearchGoal) => PartitionSearch {
-  const { plan, on } = compileDefinition(matcher, query, detection);
-  const compiled = on(detection);
+  const plan = matcher.compilePlan(planQuery(query, detection));
+  const compiled = planOn(plan, detection);
   return (goal) => ({ partition, compiled, collector: collectorFor(goal, plan) });
 }
 
-/**
- * Compiles a search once for any number of partitions. `on` applies it to one partition, with that partition's name,
- * time zone and log format. Throws BAD_REQUEST.
- */
-export function compileDefinition(
-  matcher: Matcher,
-  query: string,
-  options: PlanOptions = {},
-): { plan: CompiledPlan; on: (detection: Detection) => CompiledQuery } {
-  const plan = matcher.compilePlan(planQuery(query, options));
-  return {
-    plan,
-    on: ({ name, partitionZone, logFormat }) =>
-      plan.on(name, readingOf({ timeZone: partitionZone, logFormat })),
-  };
+/** Applies a plan to one partition, with that partition's name, time zone and log format. Throws BAD_REQUEST. */
+export function planOn(plan: CompiledPlan, { name, partitionZone, logFormat }: Detection): CompiledQuery {
+  return plan.on(name, readingOf({ timeZone: partitionZone, logFormat }));
 }
 
 export function collectorFor(goal: SearchGoal, plan: CompiledPlan): Collector {

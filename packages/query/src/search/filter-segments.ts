@@ -16,8 +16,9 @@ import {
   versionAfter,
 } from '@mendlog/core';
 import type { Matcher } from '../matcher/compiled-query.ts';
+import { planQuery } from '../pipes/plan.ts';
 import { ALL_TIME, type Collected, joinTimes, NO_TIME } from './collector.ts';
-import { collectorFor, compileDefinition, type SearchDefinition } from './compile-search.ts';
+import { collectorFor, planOn, type SearchDefinition } from './compile-search.ts';
 import { filterCompressed, withTimesOf } from './filter-compressed.ts';
 import { isSameDigest } from './outline.ts';
 import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.ts';
@@ -84,14 +85,14 @@ export function* filterSegments(
   ports: FilterPorts,
   { query, goal, parts }: FilterRequest,
 ): SearchSteps<FilterResponse> {
-  const { plan, on } = compileDefinition(ports.matcher, query, parts[0]?.detection);
+  const plan = ports.matcher.compilePlan(planQuery(query, parts[0]?.detection));
   const collector = collectorFor(goal, plan);
   const outcomes: SegmentOutcome[] = [];
   for (const { partition, detection, segments } of parts) {
     const scanner = ports.scannerFor({ query, detection });
     const done = yield* filterPart(
       { ...ports, scanner },
-      { partition, compiled: on(detection), collector },
+      { partition, compiled: planOn(plan, detection), collector },
       segments,
     );
     outcomes.push(...done);

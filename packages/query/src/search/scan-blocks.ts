@@ -82,8 +82,7 @@ let lastSerial = Math.floor(Math.random() * 2 ** 52);
 
 /** The number under which the matcher caches a block's streams. It lasts as long as the store keeps this head. */
 function serialOf(head: Uint8Array): number {
-  if (!serials.has(head)) serials.set(head, ++lastSerial);
-  return serials.get(head) as number;
+  return serials.getOrInsertComputed(head, () => ++lastSerial);
 }
 
 export function packedBytesOf({ head, places, body }: ColumnParts): number {

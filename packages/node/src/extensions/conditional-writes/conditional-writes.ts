@@ -97,7 +97,7 @@ export class ConditionalWrites implements SerialPartitions {
   async headHere(
     partition: string,
     caller: RequestCaller,
-    how: { readonly empties: boolean },
+    how?: { readonly empties: boolean },
   ): Promise<number> {
     expectSerialPartition(partition, 'head');
     return await this.#options.owners.head(partition, caller, how);
@@ -105,7 +105,8 @@ export class ConditionalWrites implements SerialPartitions {
 
   async writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome> {
     if (holdsBallots(group.partition)) return refusedWrite(isInternal(group.partition));
-    return await this.#options.writes.writePlain(group, how, caller);
+    const write = { ...group, consistency: how.level };
+    return await this.#options.writes.write(write, caller, { byToken: how.byToken });
   }
 
   /** Coordinates a group of erasers, or hands it to the owner if its partition is serial. */
@@ -157,7 +158,7 @@ export class ConditionalWrites implements SerialPartitions {
     const [{ partition, after, pin }, { pins, snapshots }] = [request, this.#options];
     const page = await snapshots.lastRecords(request);
     if (page !== undefined) return page;
-    const head = await this.headHere(partition, caller, { empties: false });
+    const head = await this.headHere(partition, caller);
     if (head <= after) return { head, packed: encodeItems(partition, []) };
     return await this.#options.owners.run<LastRecords>(partition, {
       caller,
@@ -185,7 +186,7 @@ export class ConditionalWrites implements SerialPartitions {
     const [{ partition }, { owners, pins, snapshots }] = [request, this.#options];
     return snapshots.page(request, caller, async () => {
       // This confirms the ballot, and starts none for a partition that does not exist.
-      if ((await this.headHere(partition, caller, { empties: false })) === 0) return 0;
+      if ((await this.headHere(partition, caller)) === 0) return 0;
       const run = async (ballot: OwnedBallot): Promise<number> => {
         pins.pin(partition, ballot);
         return ballot.head;

@@ -39,41 +39,20 @@ export class PartitionOwners {
   }
 
   /** Runs a validated write, and resolves to its outcome. Never rejects. */
-  async write(request: SerialRequest): Promise<SerialOutcome> {
+  write(request: SerialRequest): Promise<SerialOutcome> {
     const { partition, bytes } = request.write;
-    this.#requests++;
-    this.#bytes += bytes.length;
-    try {
-      return await this.#ownerOf(partition).write(request);
-    } catch (thrown) {
-      return refusedWrite(toMendlogError(thrown));
-    } finally {
-      this.#requests--;
-      this.#bytes -= bytes.length;
-    }
+    const writing = this.#admit(partition, bytes.length, (owner) => owner.write(request));
+    return writing.catch((thrown: unknown) => refusedWrite(toMendlogError(thrown)));
   }
 
   /** Resolves to the partition's published head. With `empties`, its register then holds no values. */
-  async head(partition: string, caller: Caller, { empties = false } = {}): Promise<number> {
-    this.#requests++;
-    try {
-      return await this.#ownerOf(partition).head(caller, { empties });
-    } finally {
-      this.#requests--;
-    }
+  head(partition: string, caller: Caller, { empties = false } = {}): Promise<number> {
+    return this.#admit(partition, 0, (owner) => owner.head(caller, { empties }));
   }
 
   /** Runs a task between two batches of the partition. */
-  async run<Result>(partition: string, task: OwnerTask<Result>): Promise<Result> {
-    const { bytes } = task;
-    this.#requests++;
-    this.#bytes += bytes;
-    try {
-      return await this.#ownerOf(partition).run(task);
-    } finally {
-      this.#requests--;
-      this.#bytes -= bytes;
-    }
+  run<Result>(partition: string, task: OwnerTask<Result>): Promise<Result> {
+    return this.#admit(partition, task.bytes, (owner) => owner.run(task));
   }
 
   /** Rejects queued and new requests. Resolves when the batches in flight have ended. */
@@ -81,6 +60,22 @@ export class PartitionOwners {
     this.#isClosed = true;
     for (const partition of [...this.#owners.keys()]) this.#forget(partition);
     await Promise.all(this.#closing);
+  }
+
+  /** Counts a request toward the limits until it has its outcome. */
+  async #admit<Result>(
+    partition: string,
+    bytes: number,
+    ask: (owner: PartitionOwner) => Promise<Result>,
+  ): Promise<Result> {
+    this.#requests++;
+    this.#bytes += bytes;
+    try {
+      return await ask(this.#ownerOf(partition));
+    } finally {
+      this.#requests--;
+      this.#bytes -= bytes;
+    }
   }
 
   #ownerOf(partition: string): PartitionOwner {

@@ -30,7 +30,6 @@ import {
   refusedWrite,
   tooFewReplicas,
   type WriteLevel,
-  type WriteOptions,
 } from '@mendlog/core/quorum';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
@@ -84,11 +83,6 @@ export class SerialWrites {
     } catch (thrown) {
       return refusedWrite(toMendlogError(thrown));
     }
-  }
-
-  /** Executes a group of an ordinary write request. Never rejects. */
-  writePlain(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<SerialOutcome> {
-    return this.write({ ...group, consistency: how.level }, caller, { byToken: how.byToken });
   }
 
   /** Executes a group of erasers. They have their victims' append keys, but must not count as repeats. */

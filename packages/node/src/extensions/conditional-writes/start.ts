@@ -32,11 +32,9 @@ export function startConditions(
 ): RunningConditions {
   const stores = new RegisterStores(host);
   const shared = new SharedBallots(host);
-  const pins = new PinnedHeads(host);
+  const parts = { ...host, stores, pins: new PinnedHeads(host) };
   const ports = ownerPorts({
-    ...host,
-    pins,
-    stores,
+    ...parts,
     registers: new SerialRegisters(stores, shared),
     idempotency,
     idempotencyKeysMs,
@@ -44,25 +42,11 @@ export function startConditions(
   });
   const owners = new PartitionOwners(ports);
   const writes = new SerialWrites({ ...host, owners, ports, keyNames: idempotency.keyNames });
-  const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
-  const sweeper: RegisterSweeper = new RegisterSweeper({
-    ...host,
-    ports,
-    owners,
-    pins,
-    stores,
-    shared,
-    settle,
-  });
-  const conditions: ConditionalWrites = new ConditionalWrites({
-    ...host,
-    ports,
-    owners,
-    pins,
-    snapshots: new SnapshotReads({ ...host, pins, stores }),
-    writes,
-    sweeper,
-  });
+  const settle = (partition: string): Promise<number> =>
+    conditions.head(partition, LOCAL_CALLER, { empties: true });
+  const sweeper = new RegisterSweeper({ ...parts, ports, owners, shared, settle });
+  const snapshots = new SnapshotReads(parts);
+  const conditions = new ConditionalWrites({ ...parts, ports, owners, snapshots, writes, sweeper });
   host.hooks.closeOnStop(sweeper);
   host.hooks.serveSerialPartitions(conditions);
   idempotency.divert((append, caller) => conditions.appendOnceHere(append, caller));

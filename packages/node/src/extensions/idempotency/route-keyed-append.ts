@@ -13,7 +13,7 @@ import type { IdempotencyPeers } from './peer-calls.ts';
 
 interface KeyedRoutes extends Uses<'runtime' | 'placement'> {
   readonly peers: IdempotencyPeers;
-  readonly keyedAppends: Pick<KeyedAppends, 'execute'>;
+  readonly execute: KeyedAppends['execute'];
 }
 
 /** Routes the append to its coordinator, and retries transient failures for as long as for any other append. */
@@ -40,7 +40,7 @@ async function sendOnce(
   append: KeyedAppend,
   caller: RequestCaller,
 ): Promise<KeyedResult> {
-  const { peers, keyedAppends } = routes;
+  const { peers, execute } = routes;
   const nodeId = coordinatorOf(routes, append.partition);
   if (nodeId !== peers.self) {
     try {
@@ -50,5 +50,5 @@ async function sendOnce(
       if (!isDraining(thrown)) throw thrown;
     }
   }
-  return await keyedAppends.execute(append, caller);
+  return await execute(append, caller);
 }

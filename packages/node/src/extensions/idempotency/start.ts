@@ -44,7 +44,7 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
     isSerialPartition(request.partition)
       ? executeAtOnce(request, (append) => executeHere(append, caller))
       : executeHere(request, caller);
-  const routes = { ...host, keyedAppends: { execute } };
+  const routes = { ...host, execute };
   host.hooks.serveKeyedAppends((append, caller = LOCAL_CALLER) => routeKeyedAppend(routes, append, caller));
   host.hooks.beforeForgettingDrops((partitions) => drops.keep(partitions));
   return {

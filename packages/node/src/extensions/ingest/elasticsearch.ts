@@ -10,11 +10,11 @@ import { withoutRepeats } from '../../api/http/rest.ts';
 import { refuse, sendJson } from '../../api/http/rest-responses.ts';
 import { WriteLevel } from '../../protocol/schemas.ts';
 import { parseBulk } from './bulk-items.ts';
-import { BulkWrite, type ItemOutcome } from './bulk-write.ts';
+import { BulkWrite } from './bulk-write.ts';
 import { handshakeResponse } from './elasticsearch-handshake.ts';
 import { isTemporary, responseBytesOf, sendError, sendOutcomes } from './elasticsearch-responses.ts';
 import { INGEST, ingestBody } from './ingest-request.ts';
-import { rejectionLogOf } from './rejection-log.ts';
+import { logRejected } from './rejection-log.ts';
 
 /** The query parameters of `_bulk`. Others that clients add, such as `refresh` and `timeout`, are ignored. */
 const BulkQuery = z.object({ consistency: WriteLevel.optional() });
@@ -78,16 +78,9 @@ async function serveBulk(exchange: Exchange, { method, segments, ...target }: Ta
     if (!write.hasStarted) throw thrown;
   }
   const outcomes = write.outcomes();
-  logRejections(exchange, outcomes);
-  sendOutcomes(response, outcomes, context.clock.now() - startMs);
-}
-
-function logRejections(exchange: Exchange, outcomes: readonly ItemOutcome[]): void {
   const errors = outcomes.flatMap(({ error }) =>
     error === undefined || isTemporary(error) ? [] : error.message,
   );
-  rejectionLogOf(exchange).note(
-    { rejected: errors.length, errors },
-    { route: '/elasticsearch/_bulk', address: exchange.context.address },
-  );
+  logRejected(exchange, '/elasticsearch/_bulk', { rejected: errors.length, errors });
+  sendOutcomes(response, outcomes, context.clock.now() - startMs);
 }

@@ -16,7 +16,7 @@ import { PartitionId } from '../../protocol/schemas.ts';
 import type { EventSource } from './events.ts';
 import { type IngestProtocol, PARTITION_HEADER } from './ingest-protocols.ts';
 import { INGEST_LIMITS } from './limits.ts';
-import { rejectionLogOf } from './rejection-log.ts';
+import { logRejected } from './rejection-log.ts';
 import { type IngestInput, IngestReport } from './store-events.ts';
 
 /**
@@ -58,7 +58,7 @@ export async function serveIngest(
       ownEncoding: protocol.ownEncoding,
       decode: (body, account) => protocol.decode(body, { type, partition, account }),
     });
-    rejectionLogOf(exchange).note(report, { route: protocol.path, address: context.address });
+    logRejected(exchange, protocol.path, report);
     await protocol.sendReport(response, report, type);
   } catch (thrown) {
     // If the protocol's encoder cannot be loaded, the error is sent as JSON.

@@ -5,12 +5,12 @@
  */
 
 import { toMendlogError } from '@mendlog/core';
+import type { PartitionOptions } from '@mendlog/core/cluster';
 import {
   holdsUsedKeys,
   IDEMPOTENCY_PARTITION,
   type Retention,
   RetentionPass,
-  type RetentionStep,
 } from '@mendlog/core/extensions';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.ts';
@@ -98,7 +98,7 @@ export class RetentionWorker {
    * consumer.
    */
   async #trim(partition: string): Promise<boolean> {
-    const { store, catalog, clocks, peers, placement, recovery } = this.#options;
+    const { runtime, store, catalog, clocks, peers, placement, recovery } = this.#options;
     const pass = new RetentionPass({
       self: peers.self,
       partition,
@@ -133,25 +133,14 @@ export class RetentionWorker {
         const areAllUp = others.every((nodeId) => peers.canStore(nodeId));
         if (!areAllUp || !(await this.#syncWith(partition, others))) return false;
         step = pass.synced(true);
-      } else step = await this.#perform(partition, pass, step);
+      } else if (step.need === 'level') step = pass.synced(await this.#syncWith(partition, step.nodes));
+      else if (step.need === 'tombstones') step = await runCooperatively(runtime, pass.count());
+      else {
+        await this.#clean(partition);
+        step = pass.cleaned();
+      }
     }
     return true;
-  }
-
-  async #perform(
-    partition: string,
-    pass: RetentionPass,
-    step: Exclude<RetentionStep, { need: 'nothing' | 'trim' }>,
-  ): Promise<RetentionStep> {
-    switch (step.need) {
-      case 'cleaned':
-        await this.#clean(partition);
-        return pass.cleaned();
-      case 'level':
-        return pass.synced(await this.#syncWith(partition, step.nodes));
-      case 'tombstones':
-        return await runCooperatively(this.#options.runtime, pass.count());
-    }
   }
 
   /**
@@ -171,16 +160,10 @@ export class RetentionWorker {
     return true;
   }
 
-  get #retentionOfKeys(): Retention {
+  /** Returns a partition's retention limits. The internal partitions of idempotency keys have default ones. */
+  #retentionOf(partition: string, { retention }: PartitionOptions): Retention | undefined {
+    if (retention !== undefined || !holdsUsedKeys(partition)) return retention;
     const { catalog, idempotencyKeysMs } = this.#options;
     return catalog.optionsOf(IDEMPOTENCY_PARTITION).retention ?? { maxAgeMs: idempotencyKeysMs };
-  }
-
-  /** Returns a partition's retention limits. The internal partitions of idempotency keys have default ones. */
-  #retentionOf(
-    partition: string,
-    options: { readonly retention?: Retention | undefined },
-  ): Retention | undefined {
-    return options.retention ?? (holdsUsedKeys(partition) ? this.#retentionOfKeys : undefined);
   }
 }

@@ -1,6 +1,6 @@
 /** Previews what a change of a retention rule would delete now. */
 
-import { MendlogError } from '@mendlog/core';
+import { chunksOf, MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { changedRules, type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
@@ -58,10 +58,9 @@ async function deletionsOn(
   nodeId: string,
   plans: readonly PlannedExpiry[],
 ): Promise<PartitionDeletion[]> {
-  const left = plans.filter(({ size }) => size.nodeId === nodeId).map(({ expiry }) => expiry);
+  const own = plans.filter(({ size }) => size.nodeId === nodeId).map(({ expiry }) => expiry);
   const all: PartitionDeletion[] = [];
-  while (left.length > 0) {
-    const expiries = left.splice(0, SURVEYED_MAX);
+  for (const expiries of chunksOf(own, SURVEYED_MAX)) {
     const deletions = await (nodeId === peers.self
       ? usage.deletions(expiries)
       : peers.connectionTo(nodeId).call.peer.deletions.query({ expiries }));

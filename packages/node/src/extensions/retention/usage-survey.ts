@@ -1,6 +1,6 @@
 /** Asks all nodes for the sizes of their partitions. A node that does not respond counts as holding nothing. */
 
-import { cursorPages } from '@mendlog/core';
+import { chunksOf, cursorPages } from '@mendlog/core';
 import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Uses } from '../../replica/extension-host.ts';
@@ -51,8 +51,7 @@ export class UsageSurvey {
       const sizes = await (nodeId === peers.self
         ? usage.sizes(request)
         : peers.connectionTo(nodeId).call.peer.sizes.query(request));
-      for (const size of sizes)
-        copies.set(size.partition, [...(copies.get(size.partition) ?? []), { ...size, nodeId }]);
+      for (const size of sizes) copies.getOrInsert(size.partition, []).push({ ...size, nodeId });
     });
     const names = [...copies.keys()].sort().slice(0, request.limit);
     const partitions = names.flatMap((name) => {
@@ -102,9 +101,8 @@ export class UsageSurvey {
       };
     });
     await this.#onEveryNode(async (nodeId) => {
-      const left = surveyed.filter(({ nodeIds }) => nodeIds.includes(nodeId));
-      while (left.length > 0) {
-        const batch = left.splice(0, SURVEYED_MAX);
+      const held = surveyed.filter(({ nodeIds }) => nodeIds.includes(nodeId));
+      for (const batch of chunksOf(held, SURVEYED_MAX)) {
         const request = { ranges: batch.map(({ range }) => range), limitBytes, slicesMin };
         const responses = await (nodeId === peers.self
           ? usage.slices(request)

@@ -35,16 +35,14 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
       },
     });
   };
-  const renamingErrors = <Result>(result: Result) => Promise.resolve(result).catch(rethrow);
   const asToken = async <Input extends Searched, Result>(
     input: Input,
     run: (input: Input) => Result | Promise<Result>,
   ): Promise<Result> => {
     // A query can filter and group by `_partition`, so the node has to omit the prefix itself.
     const omitted = withPrefix(input.prefix ?? '');
-    const result = await renamingErrors(
-      run({ ...input, partition: readable(input.partition), ...(omitted && { prefix: omitted }) }),
-    );
+    const own = { ...input, partition: readable(input.partition), ...(omitted && { prefix: omitted }) };
+    const result = await Promise.resolve(run(own)).catch(rethrow);
     // The token may have expired or been revoked during a long search.
     expectServed?.();
     return result;

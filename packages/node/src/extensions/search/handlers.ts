@@ -1,6 +1,6 @@
 /** Handlers for search calls on a node, which coordinates them. */
 
-import { LIMITS, MendlogError, type TimeWindow } from '@mendlog/core';
+import { LIMITS, MendlogError } from '@mendlog/core';
 import {
   ALL_TIME,
   formatSearchCursor,
@@ -100,7 +100,7 @@ function scopeOf(
     neighbours: (request) => searches.neighbours(request, level, caller),
     shownName,
     readingOf: (partition) => readings.compiled(partition),
-    window: windowOf(input),
+    window: { fromMs: input.fromTime ?? ALL_TIME.fromMs, toMs: input.toTime ?? ALL_TIME.toMs },
     nowMs: parts.runtime.wallMs(),
     pace: () => searches.pace(caller),
     confirmations: (partition) => parts.survey.confirmations(partition, level),
@@ -113,10 +113,6 @@ function scopeOf(
       return searches.search(fromMs > toMs ? request : { ...request, snapshots }, listOnce);
     },
   };
-}
-
-function windowOf({ fromTime, toTime }: Searched): TimeWindow {
-  return { fromMs: fromTime ?? ALL_TIME.fromMs, toMs: toTime ?? ALL_TIME.toMs };
 }
 
 /** Answers one call of `search`: a page of the newest records that match a filter, as they were stored. */

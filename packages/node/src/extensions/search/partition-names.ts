@@ -5,16 +5,18 @@
  */
 
 import { LIMITS, MendlogError, PARTITION_NAME_PATTERN, toMendlogError } from '@mendlog/core';
+import { allowsPartition } from '@mendlog/core/cluster';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import { responsesNeeded } from '@mendlog/core/quorum';
+import { heldPartitions } from '../../common/held-partitions.ts';
 import type { RequestedLevel } from '../../protocol/record-service.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import { callHedged, METADATA_LATE_MS } from '../../quorum/hedged-calls.ts';
 import type { Uses } from '../../replica/extension-host.ts';
-import { type LocalNameSources, localNames } from './coordination/local-names.ts';
 import type { NodeNames, SearchPeers } from './peer-calls.ts';
 
 export interface NameSources
-  extends LocalNameSources,
+  extends Uses<'store' | 'recovery' | 'catalog'>,
     Uses<'runtime' | 'consistency' | 'readTimeoutMs' | 'placement'> {
   readonly peers: SearchPeers;
 }
@@ -102,4 +104,16 @@ async function namesOn(
   if (node === peers.self) return localNames(sources, wildcards);
   const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
   return await peers.connectionTo(node).call.peer.names.query({ wildcards }, options);
+}
+
+/** Lists the partitions known to this node that match the patterns. */
+export function localNames({ store, catalog, recovery }: NameSources, wildcards: string[]): NodeNames {
+  const known = new Set([...catalog.existing(), ...heldPartitions(store)].map(({ partition }) => partition));
+  const names = [...known].filter(
+    (name) => !isInternalPartition(name) && allowsPartition({ read: wildcards }, 'read', name),
+  );
+  return {
+    names: names.slice(0, LIMITS.searchPartitionsMax + 1),
+    isInSync: recovery.isInSync,
+  };
 }

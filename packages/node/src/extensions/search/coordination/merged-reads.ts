@@ -92,7 +92,7 @@ export class MergedReads {
     });
   }
 
-  async read(partition: string, range: VersionRange, attemptsMax = ATTEMPTS_MAX): Promise<ReadOutcome[]> {
+  async #read(partition: string, range: VersionRange, attemptsMax: number): Promise<ReadOutcome[]> {
     const { level, caller } = this.#request;
     for (let attempts = 1; ; attempts++) {
       try {
@@ -109,7 +109,7 @@ export class MergedReads {
     const { partition } = scan.extent;
     while (scan.range !== undefined) {
       await replicaFilter.turn(caller);
-      const [outcome] = await this.read(partition, scan.range, attemptsMax);
+      const [outcome] = await this.#read(partition, scan.range, attemptsMax);
       const { frames = [], next, isKnown = false } = outcome ?? {};
       if (isKnown) this.known.add(partition);
       await replicaFilter.turn(caller);

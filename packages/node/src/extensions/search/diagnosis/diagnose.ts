@@ -33,6 +33,9 @@ export interface Diagnosis {
   readonly mistakes: string[];
 }
 
+type Check = (evidence: Evidence, answer: Answer, partitions: readonly string[]) => Promise<string[]>;
+
+const TIME_CHECKS: readonly Check[] = [untimedWarnings, missedWarnings, zoneWarnings];
 /** The maximum number of hints about a query's filter that are checked, since each check may need a search. */
 const HINTS_MAX = 8;
 
@@ -57,7 +60,7 @@ export async function diagnose(
     isPartial: (cursor ?? next) !== undefined,
   };
   if (cursor === undefined) {
-    const { warnings, mistakes } = await allWarnings(evidence, answer, timeChecks);
+    const { warnings, mistakes } = await allWarnings(evidence, answer, TIME_CHECKS);
     const names = patternsIn(partition).filter((name) => !name.endsWith('*'));
     const missing = without(names, partitions).map(
       (name) => `there is no partition ${scope.shownName(name)}`,
@@ -69,32 +72,21 @@ export async function diagnose(
 }
 
 /** Returns only the warnings about the terms and fields of a filter, whose first page has these hits. */
-export function diagnoseFilter(
+export async function diagnoseFilter(
   scope: QueryScope,
   text: string,
   { partitions, next, hits }: Pick<Answered, 'partitions' | 'next'> & { readonly hits: readonly Hit[] },
 ): Promise<string[]> {
   const evidence = new Evidence(scope, partitions);
   const [pipeline, tallies] = [parsePipeline(text), talliesOf(evidence, hits)];
-  return allWarnings(
-    evidence,
-    { text, pipeline, rows: [], tallies, isPartial: next !== undefined },
-    () => [],
-  ).then(({ warnings }) => warnings);
-}
-
-function timeChecks(evidence: Evidence, answer: Answer, partitions: readonly string[]): Promise<string[]>[] {
-  return [
-    untimedWarnings(evidence, answer),
-    missedWarnings(evidence, answer, partitions),
-    zoneWarnings(evidence),
-  ];
+  const answer = { text, pipeline, rows: [], tallies, isPartial: next !== undefined };
+  return (await allWarnings(evidence, answer, [])).warnings;
 }
 
 async function allWarnings(
   evidence: Evidence,
   answer: Answer,
-  furtherChecks: typeof timeChecks,
+  further: readonly Check[],
 ): Promise<Diagnosis> {
   await evidence.takeSamples();
   const partitions = selectedPartitions(evidence, answer);
@@ -115,18 +107,17 @@ async function allWarnings(
   const checks = await Promise.allSettled([
     ...[...hints.values()].slice(0, HINTS_MAX).map(checkHint),
     fieldWarnings(evidence, answer, partitions, mistakes),
-    ...furtherChecks(evidence, answer, partitions),
+    ...further.map((check) => check(evidence, answer, partitions)),
   ]);
   const failed = checks.find((check) => check.status === 'rejected');
   const warnings = [
     ...pipeWarnings,
     ...checks.flatMap((check) => (check.status === 'fulfilled' ? check.value : [])),
-    ...(failed === undefined
-      ? []
-      : [
-          `the result is complete, but warnings about it may be missing: ${toMendlogError(failed.reason).message}`,
-        ]),
   ];
+  if (failed !== undefined) {
+    const { message } = toMendlogError(failed.reason);
+    warnings.push(`the result is complete, but warnings about it may be missing: ${message}`);
+  }
   return { warnings, mistakes: warnings.filter((warning) => mistakes.has(warning)) };
 }
 

@@ -50,6 +50,7 @@ export class GatewayApi {
   async waitUntilHintsAreReplayed(onProgress: (left: number) => void): Promise<HintStats> {
     return await this.#until('the hints to be replayed', async () => {
       const stats = await this.#fromAll<HintStats>('/api/hints/stats');
+      if (stats === undefined) return undefined;
       onProgress(stats.pending);
       return stats.pending === 0 ? stats : undefined;
     });
@@ -71,7 +72,9 @@ export class GatewayApi {
 
   /** Per partition, the largest number of records that this node is missing relative to any one peer. */
   async missingByPartition(nodeId: string): Promise<Map<string, number>> {
-    const { pairs } = await this.#fromAll<Preview>('/api/coordinator/preview');
+    const { pairs } = await this.#until('all nodes to respond', () =>
+      this.#fromAll<Preview>('/api/coordinator/preview'),
+    );
     const worst = new Map<string, number>();
     for (const pair of pairs) {
       if (pair.peer === nodeId)
@@ -102,8 +105,9 @@ export class GatewayApi {
 
   async #endedJobs(least: number, onProgress: (left: number) => void): Promise<Job[]> {
     return await this.#until('the jobs to end', async () => {
-      const { jobs } = await this.#fromAll<Jobs>('/api/coordinator/jobs?limit=1000');
-      const own = jobs.filter((job) => job.createdAt >= this.#since);
+      const page = await this.#fromAll<Jobs>('/api/coordinator/jobs?limit=1000');
+      if (page === undefined) return undefined;
+      const own = page.jobs.filter((job) => job.createdAt >= this.#since);
       const ended = own.filter((job) => job.finishedAt !== null);
       onProgress(own.length - ended.length);
       const failed = ended.find((job) => job.status !== 'COMPLETED');
@@ -128,12 +132,10 @@ export class GatewayApi {
     return await restCall<Body>(`${this.#url}${path}`, { method, body, signal: this.#signal });
   }
 
-  /** Repeats a request until every node has contributed. On a busy machine, one may be taken for down for a moment. */
-  async #fromAll<Body extends Pick<Preview, 'unreachable'>>(path: string): Promise<Body> {
-    return await this.#until('all nodes to respond', async () => {
-      const body = await this.#request<Body>('GET', path);
-      return body.unreachable === undefined && body;
-    });
+  /** Resolves to undefined unless every node has contributed. On a busy machine, one may be taken for down for a moment. */
+  async #fromAll<Body extends Pick<Preview, 'unreachable'>>(path: string): Promise<Body | undefined> {
+    const body = await this.#request<Body>('GET', path);
+    return body.unreachable === undefined ? body : undefined;
   }
 
   async #expectDiskSpace(awaited: string): Promise<void> {

@@ -8,11 +8,7 @@ import type { Mutation, Query, Subscription } from '../src/calls.ts';
 import { Connection, type ConnectionOptions } from '../src/connection.ts';
 import { ConnectionFaults } from '../src/connection-faults.ts';
 import { PROTOCOLS } from '../src/protocol.ts';
-import {
-  type BinaryAdapter,
-  type BinaryAdapterOptions,
-  createBinaryAdapter,
-} from '../src/serve-websocket-upgrades.ts';
+import { BinaryAdapter, type BinaryAdapterOptions } from '../src/serve-websocket-upgrades.ts';
 
 interface Context {
   readonly authorization: string | undefined;
@@ -139,12 +135,12 @@ export class TestServer implements AsyncDisposable {
   }
 
   get connections(): number {
-    return this.#running?.adapter.connections ?? 0;
+    return this.#running?.adapter.size ?? 0;
   }
 
   /** On a free port at first, and on the same one after `die`. */
   async listen(): Promise<void> {
-    const adapter = createBinaryAdapter({
+    const adapter = new BinaryAdapter({
       handlerFor:
         ({ headers: { authorization } }) =>
         async ({ type, path, input, abandonment }) => {

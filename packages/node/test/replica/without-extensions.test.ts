@@ -14,6 +14,7 @@ import { declarationsOf } from '../../src/api/calls/handler-table.ts';
 import { OriginGuard } from '../../src/api/http/block-cross-site-requests.ts';
 import { RouteTable } from '../../src/api/http/find-route.ts';
 import { createHttpServer } from '../../src/api/http/server.ts';
+import { ViewerConnections } from '../../src/api/http/viewer-connections.ts';
 import { AdmissionControl } from '../../src/api/overload/admission-control.ts';
 import { parseListen } from '../../src/common/parse-addresses.ts';
 import type { NodeOptions } from '../../src/process/config/node-options.ts';
@@ -63,6 +64,7 @@ async function startBareReplica(options: NodeOptions) {
     readiness: () => expect.unreachable(),
     gate: new AdmissionControl({}),
     sites: new OriginGuard({}, []),
+    viewers: new ViewerConnections({ log }),
     log,
     nodeId: options.id,
     ...credentials.server,

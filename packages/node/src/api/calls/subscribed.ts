@@ -5,74 +5,73 @@
 
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import type { Task } from '@mendlog/transport/tasks';
+import type { Identity } from '../../protocol/identity.ts';
 import type { Tails } from '../../protocol/record-service.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
+import { watchStanding } from '../access/watch-standing.ts';
 
 /** How often the tokens of idle subscriptions are checked. */
 const CHECK_MS = 100;
 
-/** Checks the tokens of a process's subscriptions, but only after something has changed, so that idle ones cost nothing. */
-class TokenChecks {
-  readonly #runtime: Runtime;
-  readonly #standing: () => string;
-  readonly #subscriptions = new Map<AbortController, () => void>();
-  #checked = '';
-  #task: Task | undefined;
-
-  constructor(runtime: Runtime, standing: () => string) {
-    this.#runtime = runtime;
-    this.#standing = standing;
-  }
-
-  add(expectServed: () => void, subscription: AbortController): Disposable {
-    expectServed();
-    this.#subscriptions.set(subscription, expectServed);
-    this.#task ??= tasksOf(this.#runtime)
-      .every('subscription-token-check', CHECK_MS, () => this.#checkAll())
-      .withoutBackoff()
-      .unref();
-    return {
-      [Symbol.dispose]: () => {
-        this.#subscriptions.delete(subscription);
-        if (this.#subscriptions.size > 0) return;
-        this.#task?.stop();
-        [this.#task, this.#checked] = [undefined, ''];
-      },
-    };
-  }
-
-  #checkAll(): void {
-    const standing = this.#standing();
-    if (standing === this.#checked) return;
-    this.#checked = standing;
-    for (const [subscription, expectServed] of this.#subscriptions) {
-      try {
-        expectServed();
-      } catch (thrown) {
-        subscription.abort(thrown);
-      }
-    }
-  }
+interface TokenChecks {
+  /** The function that checks each subscription's token. */
+  readonly subscriptions: Map<AbortController, () => void>;
+  readonly task: Task;
 }
 
+/** The checks of each process that has subscriptions, by its `standing`. */
 const checks = new WeakMap<() => string, TokenChecks>();
+
+/** Aborts a subscription once its token is no longer served, until the result is disposed of. */
+function checkedWhileIdle(
+  runtime: Runtime,
+  { expectServed, standing }: Identity,
+  subscription: AbortController,
+): Disposable | undefined {
+  if (expectServed === undefined || standing === undefined) return undefined;
+  expectServed();
+  const { subscriptions, task } = checks.getOrInsertComputed(standing, () => startChecks(runtime, standing));
+  subscriptions.set(subscription, expectServed);
+  return {
+    [Symbol.dispose]() {
+      subscriptions.delete(subscription);
+      if (subscriptions.size > 0) return;
+      task.stop();
+      checks.delete(standing);
+    },
+  };
+}
+
+function startChecks(runtime: Runtime, standing: () => string): TokenChecks {
+  const subscriptions: TokenChecks['subscriptions'] = new Map();
+  const task = watchStanding(
+    runtime,
+    { task: 'subscription-token-check', everyMs: CHECK_MS, standing },
+    () => {
+      for (const [subscription, expectServed] of subscriptions) {
+        try {
+          expectServed();
+        } catch (thrown) {
+          subscription.abort(thrown);
+        }
+      }
+    },
+  );
+  return { subscriptions, task };
+}
 
 export async function* subscribed<Item>(
   tails: Pick<Tails, 'runtime' | 'admit'>,
-  { signal, identity: { expectServed, standing } }: Pick<RequestCaller, 'signal' | 'identity'>,
+  { signal, identity }: Pick<RequestCaller, 'signal' | 'identity'>,
   subscribe: (signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void, undefined> {
-  const { runtime } = tails;
   using _counted = tails.admit();
   using ended = new LinkedAbort(signal);
-  using _checked =
-    expectServed &&
-    standing &&
-    checks.getOrInsertComputed(standing, () => new TokenChecks(runtime, standing)).add(expectServed, ended);
+  using _checked = checkedWhileIdle(tails.runtime, identity, ended);
   try {
     for await (const item of subscribe(ended.signal)) {
-      expectServed?.();
+      identity.expectServed?.();
       yield item;
     }
   } catch (thrown) {

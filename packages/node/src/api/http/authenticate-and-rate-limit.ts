@@ -211,13 +211,10 @@ export class RequestGuard {
   #handlersFor(identity: Identity): HandlerTable {
     const { answersFor } = this.#options;
     if (answersFor === undefined) return this.#handlers;
-    let table = this.#handlersByIdentity.get(identity);
-    if (table === undefined) {
+    return this.#handlersByIdentity.getOrInsertComputed(identity, () => {
       const handlers = answersFor(identity);
-      table = handlers === this.#options.answers ? this.#handlers : handlerTableOf(handlers);
-      this.#handlersByIdentity.set(identity, table);
-    }
-    return table;
+      return handlers === this.#options.answers ? this.#handlers : handlerTableOf(handlers);
+    });
   }
 
   /**

@@ -82,7 +82,10 @@ export class LoginGate {
    * something invalid.
    */
   async #decide(request: IncomingMessage): Promise<Login | MendlogError> {
-    return loginOf(await this.#authorize(request)) ?? signedOut();
+    const login = loginOf(await this.#authorize(request));
+    return (
+      login ?? new MendlogError('UNAUTHORIZED', 'the application has not authorized the request: sign in')
+    );
   }
 
   #warn(why: string): void {
@@ -96,8 +99,4 @@ export class LoginGate {
       code: 'MENDLOG_AUTHORIZE',
     });
   }
-}
-
-function signedOut(): MendlogError {
-  return new MendlogError('UNAUTHORIZED', 'the application has not authorized the request: sign in');
 }

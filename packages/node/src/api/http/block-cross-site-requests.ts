@@ -79,8 +79,8 @@ export class OriginGuard {
 
   #isOwnPageBehindProxy({ headers }: CheckedRequest): boolean {
     const { origin = '', host = '', 'sec-fetch-site': site } = headers;
-    if (!URL.canParse(origin)) return false;
-    const url = new URL(origin);
+    const url = URL.parse(origin);
+    if (url === null) return false;
     const name = nameIn(url.host);
     // A DNS rebinding attack on the proxy is same-origin too, but it cannot use HTTPS, because the proxy has no
     // certificate for the attacker's name.
@@ -108,11 +108,10 @@ export class OriginGuard {
 }
 
 function isSameOrigin(origin: string, host: string): boolean {
-  const url = URL.canParse(origin) ? new URL(origin) : undefined;
-  if (url === undefined || !/^https?:$/.test(url.protocol)) return false;
+  const url = URL.parse(origin);
+  if (url === null || !/^https?:$/.test(url.protocol)) return false;
   // The scheme's default port is optional.
-  const requested = `${url.protocol}//${host}`;
-  return URL.canParse(requested) && new URL(requested).host === url.host;
+  return URL.parse(`${url.protocol}//${host}`)?.host === url.host;
 }
 
 /** Returns the name or address in a Host header without the port, or '' if the header is malformed. */

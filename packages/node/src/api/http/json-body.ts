@@ -89,12 +89,7 @@ function parsed(text: string): unknown {
     return JSON.parse(text);
   } catch (cause) {
     const reason = jsonSyntaxError(text);
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `the body is not JSON${reason === undefined ? '' : `: ${reason}`}`,
-      {
-        cause,
-      },
-    );
+    const message = reason === undefined ? 'the body is not JSON' : `the body is not JSON: ${reason}`;
+    throw new MendlogError('BAD_REQUEST', message, { cause });
   }
 }

@@ -18,8 +18,8 @@ import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/ad
 import { WebSocket, WebSocketServer } from 'ws';
 import type { CallContext } from '../calls/call-pipeline.ts';
 import type { CallOutput } from './call-context.ts';
+import { JsonSocket } from './json-socket.ts';
 import { JsonSocketBuffers } from './json-socket-buffers.ts';
-import { JsonSocketCalls } from './json-socket-calls.ts';
 import { refuseSocket } from './malformed-request.ts';
 import { offHeap } from './off-heap.ts';
 import { type SpreadPeers, spreadViewers } from './spread-viewers.ts';
@@ -34,14 +34,6 @@ export interface JsonSocketsOptions {
   /** The nodes with which this one shares its viewers. */
   readonly peers?: SpreadPeers | undefined;
   readonly pingMs?: number | undefined;
-}
-
-interface Connection {
-  readonly request: IncomingMessage;
-  readonly wantsBeats: boolean;
-  /** Pings sent since the socket was last active. */
-  missedPings: number;
-  pingedMs: number;
 }
 
 /** The time between two pings of a socket, while there are few. Beats come twice as often. */
@@ -71,10 +63,9 @@ export class JsonSockets {
     maxPayload: LIMITS.jsonBodyBytesMax,
   });
   /** In the order of their turns. */
-  readonly #connections = new Map<WebSocket, Connection>();
+  readonly #connections = new Map<WebSocket, JsonSocket>();
   readonly #buffers = new JsonSocketBuffers();
   readonly #spreading: Disposable | undefined;
-  readonly #calls = new Map<WebSocket, JsonSocketCalls>();
   readonly #pings: Task;
 
   constructor(options: JsonSocketsOptions) {
@@ -84,11 +75,11 @@ export class JsonSockets {
       router: options.router,
       createContext: async (given) => {
         const context = await options.createContext(given);
-        return this.#calls.get(given.res)?.contextFor(context) ?? context;
+        return this.#connections.get(given.res)?.contextFor(context) ?? context;
       },
     });
     const { runtime, peers, pingMs = PING_MS } = options;
-    this.#spreading = peers && spreadViewers(runtime, peers, this.#calls);
+    this.#spreading = peers && spreadViewers(runtime, peers, this.#connections);
     this.#pings = tasksOf(runtime)
       .every('json-pings', pingMs / TURNS_PER_PING, () => {
         // Read pending input first, so that a stall in this process does not make clients look dead.
@@ -111,25 +102,21 @@ export class JsonSockets {
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
-      const wantsBeats = /[?&]beats=1/.test(request.url ?? '');
-      const connection = { request, wantsBeats, missedPings: 0, pingedMs: runtime.now() };
+      const connection = new JsonSocket(webSocket, request, this.#options.outputOf(socket));
+      connection.pingedMs = runtime.now();
       const markAlive = (): void => {
         connection.missedPings = 0;
       };
       this.#connections.set(webSocket, connection);
-      this.#calls.set(webSocket, new JsonSocketCalls(webSocket, this.#options.outputOf(socket)));
       this.#buffers.watch(webSocket, socket, () => {
         faults.record('too-many-connections', remoteAddress);
         webSocket.terminate();
       });
       webSocket.on('pong', markAlive);
       webSocket.on('message', markAlive);
-      webSocket.on('close', () => {
-        this.#connections.delete(webSocket);
-        this.#calls.delete(webSocket);
-      });
-      if (wantsBeats && socket instanceof Socket) socket.setKeepAlive(true, 2 * PING_MS);
-      if (wantsBeats) webSocket.send(this.#beat);
+      webSocket.on('close', () => this.#connections.delete(webSocket));
+      if (connection.wantsBeats && socket instanceof Socket) socket.setKeepAlive(true, 2 * PING_MS);
+      if (connection.wantsBeats) webSocket.send(this.#beat);
       this.#server.emit('connection', webSocket, request);
     });
   }
@@ -146,7 +133,7 @@ export class JsonSockets {
 
   /** Resolves when every connection has answered its calls in flight and closed. */
   async drain(timeoutMs: number): Promise<void> {
-    await Promise.all([...this.#calls.values()].map((calls) => calls.drain(timeoutMs)));
+    await Promise.all([...this.#connections.values()].map((socket) => socket.drain(timeoutMs)));
   }
 
   close(): void {

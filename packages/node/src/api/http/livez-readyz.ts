@@ -51,30 +51,22 @@ interface ProcessState {
 }
 
 export function readinessOf(
-  {
-    phase,
-    isAwaitingPeers = false,
-    isInSync = true,
-    awaitedPeers = [],
-    absentFounders = [],
-    isApplyingZones = false,
-    isDiskStalled = false,
-    isPoolStalled = false,
-  }: ProcessState,
+  state: ProcessState,
   peers: Pick<Peers, 'voters' | 'isAlive' | 'view'>,
   access: Pick<Authenticator, 'mode' | 'servesTokens'>,
 ): Readiness {
+  const { phase, isInSync = true, awaitedPeers = [], absentFounders = [] } = state;
   if (phase !== 'running') return phase;
   if (peers.view.standing === 'waiting') return 'waiting to be added';
   if (peers.view.standing === 'removed') return 'removed from the cluster';
   if (peers.view.cannotRejoin) return 'cannot rejoin its cluster';
-  if (isAwaitingPeers) return 'starting';
+  if (state.isAwaitingPeers) return 'starting';
   if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
   if (absentFounders.length > 0) return `${FOUNDING} ${absentFounders.join(', ')}`;
-  if (isDiskStalled) return 'its disk is stalled';
-  if (isPoolStalled) return 'its thread pool is full';
+  if (state.isDiskStalled) return 'its disk is stalled';
+  if (state.isPoolStalled) return 'its thread pool is full';
   if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
-  if (isApplyingZones) return 'applying zones';
+  if (state.isApplyingZones) return 'applying zones';
   // These come last: a plain /readyz passes in these states, so they must not hide any other problem.
   if (!isInSync) return 'recovering';
   return awaitedPeers.length > 0 ? `${AWAITING} ${awaitedPeers.join(', ')}` : 'ready';

@@ -14,7 +14,7 @@ import type { Duplex } from 'node:stream';
 import { drainingError, LIMITS, MendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
-import { createBinaryAdapter } from '@mendlog/transport/adapter';
+import { BinaryAdapter } from '@mendlog/transport/adapter';
 import type { ClusterLabel } from '@mendlog/transport/cluster-label';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { ConditionNotice } from '@mendlog/transport/protocol';
@@ -28,8 +28,8 @@ import type { Log } from '../../common/log.ts';
 import { NOBODY } from '../../protocol/identity.ts';
 import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.ts';
 import type { Login } from '../access/login.ts';
+import { watchStanding } from '../access/watch-standing.ts';
 import type { CallContext, Declaration } from '../calls/call-pipeline.ts';
-import type { ReplicaHandlers } from '../calls/handler-table.ts';
 import { trpcErrorOf } from '../calls/json-call.ts';
 import { conditionHeaderIn } from '../calls/write-headers.ts';
 import type { AdmissionControl } from '../overload/admission-control.ts';
@@ -56,7 +56,7 @@ import { serveRest } from './rest.ts';
 import { refuse } from './rest-responses.ts';
 import type { SpreadPeers } from './spread-viewers.ts';
 import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.ts';
-import { ViewerConnections } from './viewer-connections.ts';
+import type { ViewerConnections } from './viewer-connections.ts';
 
 /** What a server serves: the calls of each kind of connection, and the REST routes. */
 export interface Api {
@@ -69,7 +69,6 @@ export interface Api {
 
 export interface RouterOptions extends RequestGuardOptions {
   readonly runtime: Runtime;
-  readonly answers: ReplicaHandlers;
   readonly gate: AdmissionControl;
   readonly sites: OriginGuard;
   readonly log: Log;
@@ -82,7 +81,7 @@ export interface RouterOptions extends RequestGuardOptions {
   readonly clusterLabel?: () => ClusterLabel | undefined;
   /** The ID that a node gives in the handshake of binary connections. A gateway has none. */
   readonly nodeId?: string;
-  readonly viewers?: ViewerConnections;
+  readonly viewers: ViewerConnections;
   /** The nodes with which a node shares its viewers. */
   readonly peers?: SpreadPeers;
 }
@@ -90,8 +89,10 @@ export interface RouterOptions extends RequestGuardOptions {
 export interface RequestRouter extends Drainable {
   answer(request: IncomingMessage, response: ServerResponse, login?: Login): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, login?: Login): void;
-  readonly notify: () => void;
-  readonly announce: (notice: ConditionNotice) => void;
+  /** Tells the callers on binary connections that the members or their addresses have changed. */
+  notify(): void;
+  /** Tells the binary connections that the condition of this node has changed. */
+  announce(notice: ConditionNotice): void;
   /** Closes all WebSockets. */
   close(): void;
   /** Counts connections closed because of a fault, by reason. */
@@ -108,7 +109,7 @@ export function createRequestRouter(
   { runtime, gate, sites, log, readiness, nodeId, hasNotice, clusterLabel, ...rest }: RouterOptions,
 ): RequestRouter {
   const guard = new RequestGuard(rest, runtime);
-  const { viewers = new ViewerConnections({ log }), peers } = rest;
+  const { viewers, peers } = rest;
   const server = { clock: runtime, gate, log };
   const budget = new ResponseBudget(runtime);
   const tails = new TailPacer(runtime);
@@ -195,7 +196,7 @@ export function createRequestRouter(
     }),
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
-  const binary = createBinaryAdapter({
+  const binary = new BinaryAdapter({
     runtime,
     nodeId,
     hasNotice,
@@ -226,16 +227,11 @@ export function createRequestRouter(
     connectionsMax: viewers.socketsMax,
     peers,
   });
-  let checked: string | undefined;
-  const closeRevoked = (): void => {
-    const standing = rest.access?.standing();
-    if (standing !== checked) json.closeWhere((request) => guard.isRevoked(request));
-    checked = standing;
-  };
-  const tokenCheck = tasksOf(runtime)
-    .every('json-token-check', TOKEN_CHECK_MS, closeRevoked)
-    .withoutBackoff();
-  tokenCheck.unref();
+  const tokenCheck = watchStanding(
+    runtime,
+    { task: 'json-token-check', everyMs: TOKEN_CHECK_MS, standing: () => rest.access?.standing() },
+    () => json.closeWhere((request) => guard.isRevoked(request)),
+  );
 
   return {
     faults,

@@ -6,13 +6,11 @@ import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { WORKER_REMEDY } from '@mendlog/storage/worker-conflict-advice';
-import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
-import type { ConditionNotice } from '@mendlog/transport/protocol';
+import type { FaultReason } from '@mendlog/transport/connection-faults';
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { type Optional, withDefaults } from '../../common/with-defaults.ts';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.ts';
 import { bind } from './bind.ts';
-import type { Drainable } from './drain-and-shut-down.ts';
 import { serveProbe } from './livez-readyz.ts';
 import type { CertificateFiles } from './load-and-reload-certificates.ts';
 import { LocalConnections } from './local-connections.ts';
@@ -40,7 +38,7 @@ export interface HttpTimeouts {
   readonly requestMs: number;
 }
 
-export interface ApiServer extends Drainable {
+export interface ApiServer extends Pick<RequestRouter, 'drain' | 'notify' | 'announce' | 'faults'> {
   /**
    * Starts listening, and resolves to the server's URL. Rejects with BAD_CONFIG if the address cannot be bound. Workers
    * of node:cluster share the port only if `isShared` is set, because a node's URL must lead to that node.
@@ -53,12 +51,6 @@ export interface ApiServer extends Drainable {
   /** Ends the connections to the listening ports, which serve only probes from then on. */
   closePorts(): void;
   close(): Promise<void>;
-  /** Tells the callers on binary connections that the members or their addresses have changed. */
-  notify(): void;
-  /** Tells the binary connections that the condition of this node has changed. */
-  announce(notice: ConditionNotice): void;
-  /** Counts connections closed because of a fault, by reason. */
-  readonly faults: ConnectionFaults;
   /** Handlers for mounting the API on another HTTP server. */
   readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
 }
@@ -72,7 +64,7 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
   const requests = createRequestRouter(api, rest);
   const { faults } = requests;
   const local = new LocalConnections(requests);
-  const listeners: { readonly server: Server; readonly firstBytes: FirstBytes }[] = [];
+  const listeners: FirstBytes[] = [];
   let refusal: MendlogError | undefined;
   const newListener = (): Server => {
     const server = createServer(
@@ -103,16 +95,9 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
       if (reason !== undefined) faults.record(reason, addressOf(socket));
       refuseRequest(error, socket);
     });
-    listeners.push({
-      server,
-      firstBytes: serveTlsToo(server, {
-        psk,
-        certificates,
-        timeoutMs: timeouts.headersMs,
-        faults,
-        log: rest.log,
-      }),
-    });
+    listeners.push(
+      serveTlsToo(server, { psk, certificates, timeoutMs: timeouts.headersMs, faults, log: rest.log }),
+    );
     return server;
   };
 
@@ -134,20 +119,12 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
     announce: requests.announce,
     closePorts() {
       refusal = new MendlogError('UNAUTHORIZED', PORT_CLOSED);
-      for (const { firstBytes } of listeners) firstBytes.close();
+      for (const listener of listeners) listener.endConnections();
     },
     async close() {
       local.close();
       requests.close();
-      await Promise.all(
-        listeners.map(
-          ({ server, firstBytes }) =>
-            new Promise<void>((resolve) => {
-              server.close(() => resolve());
-              firstBytes.close();
-            }),
-        ),
-      );
+      await Promise.all(listeners.map((listener) => listener.close()));
     },
   };
 }

@@ -23,7 +23,9 @@ export interface FirstByteOptions {
 
 export interface FirstBytes {
   /** Closes all connections, including those that the HTTP server has handed over in an upgrade. */
-  close(): void;
+  endConnections(): void;
+  /** Stops listening too, and resolves when the server has closed. */
+  close(): Promise<void>;
 }
 
 const TLS_HANDSHAKE = 0x16;
@@ -80,12 +82,16 @@ export function serveTlsToo(
     });
   });
 
-  return {
-    close() {
-      unwatch?.();
-      for (const socket of sockets) socket.destroy();
-    },
+  const endConnections = (): void => {
+    unwatch?.();
+    for (const socket of sockets) socket.destroy();
   };
+  const close = () =>
+    new Promise<void>((resolve) => {
+      server.close(() => resolve());
+      endConnections();
+    });
+  return { endConnections, close };
 }
 
 /**

@@ -54,11 +54,5 @@ async function serveProbes({ listen, tls }: NodeOptions, psk: ServerPsk, log: Lo
   // If the address cannot be bound, the node's own server reports why.
   server.on('error', () => {});
   await bind(server, { ...parseListen(listen), exclusive: true }).catch(() => {});
-  return {
-    [Symbol.asyncDispose]: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        connections.close();
-      }),
-  };
+  return { [Symbol.asyncDispose]: connections.close };
 }

@@ -1,4 +1,5 @@
-/** The calls in flight and the unsent responses of one tRPC WebSocket, which tRPC itself does not track. */
+/** One tRPC WebSocket: its pings, calls in flight and unsent responses, which tRPC itself does not track. */
+import type { IncomingMessage } from 'node:http';
 import { drainingError } from '@mendlog/core';
 import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -11,14 +12,21 @@ import type { Viewer } from './spread-viewers.ts';
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
 
-export class JsonSocketCalls implements Viewer {
+export class JsonSocket implements Viewer {
+  readonly request: IncomingMessage;
+  readonly wantsBeats: boolean;
+  /** Pings sent since the socket was last active. */
+  missedPings = 0;
+  pingedMs = 0;
   readonly #socket: WebSocket;
   readonly #output: CallOutput;
   #calls = 0;
   #hasTailed = false;
   #isDraining = false;
 
-  constructor(socket: WebSocket, output: CallOutput) {
+  constructor(socket: WebSocket, request: IncomingMessage, output: CallOutput) {
+    this.request = request;
+    this.wantsBeats = /[?&]beats=1/.test(request.url ?? '');
     this.#socket = socket;
     this.#output = output;
   }

@@ -16,7 +16,7 @@ import {
   type MembershipPlan,
   type MembershipRequest,
   type MembershipStatus,
-  validChange,
+  membership as membershipCalls,
 } from '../api/calls/membership/procedures.ts';
 import type { Partitions } from '../api/calls/partitions/procedures.ts';
 import {
@@ -102,7 +102,8 @@ export function serviceOf(
     summary: async () => cluster.summary(undefined, caller),
     metrics: async () => cluster.metrics(undefined, caller),
     membership: async () => membership.status(undefined, caller),
-    changeMembership: async (change) => membership.change(validChange(change), caller),
+    changeMembership: async (change) =>
+      membership.change(valid(membershipCalls.change.declared.input, change), caller),
     partitions: async (page) => partitions.list(page, caller),
     partition: async (partitionId) => partitions.get({ partitionId }, caller),
     createPartition: async (partitionId, options) =>

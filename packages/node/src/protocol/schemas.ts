@@ -44,6 +44,10 @@ export const Unreachable = z.array(NodeId).optional();
 export const Counter = z.int().min(0);
 export const VersionText = z.string();
 export const ReplicationFactor = z.int().min(1).max(100);
+/** A boolean, which a query string spells out. */
+export const Flag = z.union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
+  error: 'expected true or false',
+});
 
 const LIMIT_WANTED = 'expected a whole number from 1 to 1000';
 /**

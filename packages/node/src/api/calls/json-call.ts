@@ -49,6 +49,10 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> ext
   readonly errors?: readonly ErrorCode[];
 }
 
+/** The policies of the calls that report on the cluster or change it, in the process that receives them. */
+export const OBSERVE = { needs: 'observe', route: 'local', scope: 'cluster' } as const;
+export const OPERATE = { ...OBSERVE, needs: 'operate' } as const;
+
 /** Marks a response that REST sends as plain text instead of JSON. */
 export const Text = z.string();
 

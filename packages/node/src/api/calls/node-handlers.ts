@@ -1,7 +1,5 @@
 /** The handlers of the replica's calls for clients, on a node. */
 
-import { partitionUpdates } from '../../replica/partition-updates.ts';
-import type { NodeReports } from '../../replica/peer-handlers/status-handlers.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
 import type { ClusterAccess } from '../access/open-or-token-access.ts';
 import { batchHandlers } from './batches/handlers.ts';
@@ -21,7 +19,7 @@ import { tokenHandlers } from './tokens/handlers.ts';
 import { transferOnNode } from './transfer/handlers.ts';
 import { verificationOnNode } from './verification/handlers.ts';
 
-export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' | 'partitionSizes'> {
+export interface NodeState extends ClusterSources {
   readonly hasSecret: boolean;
   readonly access: ClusterAccess;
 }
@@ -29,35 +27,22 @@ export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' |
 /** Returns all handlers but those of `records`, to which an extension adds. */
 export function replicaOnNode(
   replica: Replica<ReplicaCalls>,
-  { metrics, totals, activity, hasSecret, access, partitionSizes }: NodeState,
+  state: NodeState,
 ): Omit<ReplicaHandlers, 'records'> {
-  const { runtime, kernel, secret, store, peers, placement, clocks, records, membershipAdmin } = replica;
+  const { runtime, peers, records, membershipAdmin } = replica;
   const addressed = { batches: batchHandlers(records), partitions: partitionsOnNode(replica) };
   return {
     ...addressed,
     relay: relayHandlers(peers, addressed.partitions),
-    cluster: clusterOnNode({
-      runtime,
-      store,
-      kernel,
-      secret,
-      peers,
-      placement,
-      clocks,
-      metrics,
-      partitionSizes,
-      ownTotals: totals,
-      ownActivity: activity,
-      ownChanges: (after) => partitionUpdates(replica, after),
-    }),
-    membership: membershipHandlers({ peers, membershipAdmin, hasSecret }),
+    cluster: clusterOnNode(replica, state),
+    membership: membershipHandlers({ peers, membershipAdmin, hasSecret: state.hasSecret }),
     proof: verificationOnNode(replica),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
     jobs: clusterJobs(runtime, peers, replica),
     antiEntropy: jobsOnNode(replica),
     healing: healingOnNode(replica),
-    tokens: tokenHandlers(replica, access),
+    tokens: tokenHandlers(replica, state.access),
     transfer: transferOnNode(replica),
     processes: processHandlers(),
   };

@@ -7,7 +7,7 @@ import { allowsCluster, covers, PARTITION_OPERATIONS } from '@mendlog/core/clust
 import type { TokenHandlers } from '../../../protocol/handler-types.ts';
 import { expectAllowed, forbidden, type Identity } from '../../../protocol/identity.ts';
 import { lossWithin } from '../../../repair/loss/merge-losses.ts';
-import type { proof } from '../verification/procedures.ts';
+import type { proof, VerifyQuery } from '../verification/procedures.ts';
 import { fullName, withoutPrefix } from './tenant-names.ts';
 
 type VerificationHandlers = TokenHandlers<typeof proof>;
@@ -35,13 +35,7 @@ export function authorizedVerification(
     if (!visible.some((pattern) => covers(pattern, name))) throw forbidden(identity, 'read', name);
     return name;
   };
-  const selection = ({
-    partitionId,
-    within,
-  }: {
-    partitionId?: string | undefined;
-    within?: string | undefined;
-  }) => {
+  const selection = ({ partitionId, within }: Pick<VerifyQuery, 'partitionId' | 'within'>) => {
     expectLease();
     if (visible.length === 0) throw forbidden(identity, 'observe');
     return {

@@ -23,6 +23,8 @@ import {
 
 const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
 const SMALL_READ = { ...READ, takesSlot: false };
+const WRITE = { needs: 'token', route: 'local', scope: 'custom', audit: false } as const;
+const APPEND = { ...WRITE, needs: 'append' } as const;
 
 const IdReads = z.object({
   partition: PartitionId,
@@ -38,27 +40,15 @@ export interface ReadRecords {
 
 export const batches = {
   /** Writes a batch of records. Permissions are checked per record, since a batch can mix appends, puts and deletes. */
-  write: mutation(BatchWriteInput, {
-    needs: 'token',
-    route: 'local',
-    scope: 'custom',
-    audit: false,
-  }).returns<PackedOutcomes>(),
+  write: mutation(BatchWriteInput, WRITE).returns<PackedOutcomes>(),
 
   /** Finds appends whose outcome is unknown, and gives none a new version (see `WriteOptions.settles`). */
-  settle: mutation(BatchWriteInput.pick({ packed: true, consistency: true }), {
-    needs: 'token',
-    route: 'local',
-    scope: 'custom',
-    audit: false,
-  }).returns<PackedOutcomes>(),
+  settle: mutation(
+    BatchWriteInput.pick({ packed: true, consistency: true }),
+    WRITE,
+  ).returns<PackedOutcomes>(),
 
-  appendOnce: mutation(KeyedAppendInput, {
-    needs: 'append',
-    route: 'local',
-    scope: 'custom',
-    audit: false,
-  }).returns<KeyedResult>(),
+  appendOnce: mutation(KeyedAppendInput, APPEND).returns<KeyedResult>(),
 
   /**
    * Performs several independent appends of one value each, every one with its own idempotency key and outcome. The
@@ -73,19 +63,14 @@ export const batches = {
           (all) => all.reduce((sum, { rest = [] }) => sum + 1 + rest.length, 0) <= LIMITS.keyedAppendsMax,
         ),
     }),
-    { needs: 'append', route: 'local', scope: 'custom', audit: false },
+    APPEND,
   ).returns<(KeyedResult | { readonly ok: false; readonly error: ErrorShape })[]>(),
 
   /**
    * Performs independent writes to serial partitions, each all or none and with its own conditions and outcome.
    * Permissions are checked per record.
    */
-  writeAll: mutation(ConditionalWritesInput, {
-    needs: 'token',
-    route: 'local',
-    scope: 'custom',
-    audit: false,
-  }).returns<SerialOutcome[]>(),
+  writeAll: mutation(ConditionalWritesInput, WRITE).returns<SerialOutcome[]>(),
 
   /** Returns a serial partition's highest counter. */
   head: query(z.object({ partition: PartitionId }), SMALL_READ).returns<number>(),

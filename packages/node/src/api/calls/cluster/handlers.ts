@@ -1,16 +1,17 @@
 /** Handlers for cluster-wide calls. */
 
-import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
+import { TAG_BYTES } from '@mendlog/core';
 import { type Member, membersOf } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../../common/held-partitions.ts';
 import type { Peers } from '../../../peers/peer-heartbeats.ts';
-import type { Placement } from '../../../peers/replica-set-cache.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { NodeActivity } from '../../../protocol/node-status.ts';
+import { partitionUpdates } from '../../../replica/partition-updates.ts';
+import type { NodeReports } from '../../../replica/peer-handlers/status-handlers.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
 import type { ClusterAccess } from '../../access/open-or-token-access.ts';
 import { loadNodejsMetrics } from '../../metrics/lazy-modules.ts';
 import { mergeMetricsTexts } from '../../metrics/merge-text.ts';
@@ -19,19 +20,14 @@ import type { Metrics } from '../../metrics/metrics.ts';
 import { limitGauges } from '../../metrics/process-metrics.ts';
 import { callEachNode, type Nodes } from '../cluster-nodes.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
-import { type HealthSources, healthOf } from './health.ts';
+import { healthOf } from './health.ts';
 import type { ClusterActivity, cluster, Disks, Layout, Summary } from './procedures.ts';
 import { type ReplicaSources, replicaComparison } from './replicas.ts';
 
 const ACTIVITY_TIMEOUT_MS = 1000;
 
-export interface ClusterSources extends HealthSources, Pick<ReplicaSources, 'ownChanges'> {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly kernel: DigestKernel;
-  readonly secret: Uint8Array;
-  readonly peers: Peers<ReplicaCalls>;
-  readonly placement: Placement;
+/** What a node's cluster calls need beside its replica. */
+export interface ClusterSources extends NodeReports {
   /** Returns a page of the partitions' sizes on all nodes, in name order. */
   readonly partitionSizes: (
     after: string,
@@ -42,36 +38,33 @@ export interface ClusterSources extends HealthSources, Pick<ReplicaSources, 'own
     readonly unreachable: string[];
   }>;
   readonly metrics: Metrics;
-  readonly ownActivity: () => NodeActivity;
 }
 
-export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
+export function clusterOnNode(
+  replica: Replica<ReplicaCalls>,
+  node: ClusterSources,
+): Handlers<typeof cluster> {
+  const { runtime, peers, placement, clocks } = replica;
+  const ownChanges: ReplicaSources['ownChanges'] = (after) => partitionUpdates(replica, after);
   return {
-    layout: () => layoutOf(parts),
-    health: () => healthOf(parts),
-    history: () => activityOf(parts.peers, parts.ownActivity),
-    disks: ({ cursor = '', limit }) => disksOf(parts, cursor, limit),
-    replicas: replicaComparison(parts),
-    summary: () => [summaryOf(parts)],
+    layout: () => layoutOf(replica),
+    health: () => healthOf({ peers, placement, clocks, ownTotals: node.totals }),
+    history: () => activityOf(peers, node.activity),
+    disks: ({ cursor = '', limit }) => disksOf(peers, node, { after: cursor, limit }),
+    replicas: replicaComparison({ runtime, peers, placement, ownChanges }),
+    summary: () => [summaryOf(replica)],
     async metrics() {
       const { nodejsMetrics } = await loadNodejsMetrics();
-      return await metricsText(
-        [...parts.metrics.all, ...nodejsMetrics],
-        tasksOf(parts.runtime),
-        parts.peers.self,
-      );
+      return await metricsText([...node.metrics.all, ...nodejsMetrics], tasksOf(runtime), peers.self);
     },
   };
 }
 
+type GatewayParts = Pick<Replica, 'runtime' | 'placement' | 'clocks'> & { readonly access: ClusterAccess };
+
 export function clusterOnGateway(
   nodes: Nodes,
-  {
-    runtime,
-    placement,
-    clocks,
-    access,
-  }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'> & { readonly access: ClusterAccess },
+  { runtime, placement, clocks, access }: GatewayParts,
   ownMetrics: readonly Metric[],
   ownLimits: () => readonly LimitUsage[],
 ): LocalHandlers<typeof cluster> {
@@ -123,12 +116,12 @@ async function activityOf(peers: Peers<ReplicaCalls>, own?: () => NodeActivity):
 }
 
 async function disksOf(
-  { peers, partitionSizes, ownActivity }: ClusterSources,
-  after: string,
-  limit: number,
+  peers: Peers<ReplicaCalls>,
+  { partitionSizes, activity }: ClusterSources,
+  { after, limit }: { after: string; limit: number },
 ): Promise<Disks> {
   const [{ nodes }, { partitions, next, unreachable }] = await Promise.all([
-    activityOf(peers, ownActivity),
+    activityOf(peers, activity),
     partitionSizes(after, limit),
   ]);
   return {
@@ -146,7 +139,7 @@ async function disksOf(
   };
 }
 
-function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placement'>): Layout {
+function layoutOf({ peers, placement }: Pick<Replica, 'peers' | 'placement'>): Layout {
   const { current } = peers.view;
   const { epoch, roster } = current;
   const nodeOf = ({ id, zone }: Member) => ({
@@ -165,7 +158,7 @@ function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placemen
  * Returns this node's partitions, sorted by name, with their root hashes. The node's own root is the keyed hash of all
  * partition names and roots.
  */
-function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
+function summaryOf({ store, peers, kernel, secret }: Replica): Summary {
   const partitions = heldPartitions(store)
     .sort((a, b) => (a.partition < b.partition ? -1 : 1))
     .map(({ partition, records, head, root }) => ({

@@ -38,7 +38,7 @@ export interface HealthSources {
   readonly placement: Pick<Placement, 'replicationFactor'>;
   readonly clocks: Pick<Clocks, 'aheadMs'>;
   /** Returns this node's own statistics. Absent on a gateway. */
-  readonly ownTotals?: () => NodeTotals;
+  readonly ownTotals?: (() => NodeTotals) | undefined;
   /** A gateway's warnings about its own limits. */
   readonly gatewayLimits?: readonly LimitWarning[] | undefined;
 }
@@ -63,8 +63,7 @@ export async function healthOf({
       const url = peers.urlOf(id);
       const refusal = peers.refusalOf(id);
       if (!peers.isAlive(id)) return { id, url, status: 'DOWN', ...(refusal && { refusal }) };
-      const totals =
-        id === peers.self && ownTotals !== undefined ? ownTotalsOf(ownTotals) : await totalsOf(peers, id);
+      const totals = await totalsOf({ peers, ownTotals }, id);
       const clockAheadMs = clocks.aheadMs(id);
       return {
         id,
@@ -142,25 +141,15 @@ function linksOf({ fitness, nodeIds }: HealthPeers, nodeId: string): NonNullable
 }
 
 /** Fetches a live node's statistics. A node that does not respond in time is reported as `isSilent`, without them. */
-async function totalsOf(peers: HealthPeers, nodeId: string): Promise<ReportedTotals> {
+async function totalsOf(
+  { peers, ownTotals }: Pick<HealthSources, 'peers' | 'ownTotals'>,
+  id: string,
+): Promise<ReportedTotals> {
   try {
-    return await peers
-      .connectionTo(nodeId)
-      .call.peer.totals.query(undefined, { timeoutMs: TOTALS_TIMEOUT_MS });
+    if (id === peers.self && ownTotals !== undefined) return ownTotals();
+    return await peers.connectionTo(id).call.peer.totals.query(undefined, { timeoutMs: TOTALS_TIMEOUT_MS });
   } catch (thrown) {
-    return withoutTotals(thrown);
+    const failingTasks = failingTasksIn(thrown);
+    return failingTasks === undefined ? { isSilent: true } : { failingTasks };
   }
-}
-
-function ownTotalsOf(read: () => NodeTotals): ReportedTotals {
-  try {
-    return read();
-  } catch (thrown) {
-    return withoutTotals(thrown);
-  }
-}
-
-function withoutTotals(thrown: unknown): ReportedTotals {
-  const failingTasks = failingTasksIn(thrown);
-  return failingTasks === undefined ? { isSilent: true } : { failingTasks };
 }

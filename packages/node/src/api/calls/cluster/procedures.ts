@@ -9,7 +9,7 @@ import {
   RefusedCallers,
 } from '../../../protocol/node-status.ts';
 import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.ts';
-import { query, Text } from '../json-call.ts';
+import { OBSERVE, query, Text } from '../json-call.ts';
 
 const LimitWarningShape = z.object({
   /** The limit's name: `consumers`, `partitionConsumers`, `tails` or `openFiles`. A later release may add others. */
@@ -113,6 +113,28 @@ const NodeSummary = z.object({
 });
 export type Summary = z.infer<typeof NodeSummary>;
 
+const ReplicaState = z.object({
+  node: NodeId,
+  records: z.int(),
+  /** `behind`: fewer records than another replica. `differs`: the same count but different records. */
+  state: z.enum(['equal', 'behind', 'differs', 'unknown']),
+});
+const ComparedPartition = z.object({
+  partitionId: PartitionId,
+  /** The highest record count of any replica. */
+  records: z.int(),
+  replicas: z.array(ReplicaState).readonly(),
+});
+const ComparedReplicas = z.object({
+  /** The number of partitions, and the number whose replicas differ. */
+  total: z.int(),
+  differing: z.int(),
+  /** Up to 200 partitions, ordered by missing records and then by size. */
+  partitions: z.array(ComparedPartition).readonly(),
+  unreachable: Unreachable,
+});
+export type ComparedReplicas = z.infer<typeof ComparedReplicas>;
+
 export const cluster = {
   layout: query({
     summary: 'Get the nodes, their addresses and the replication factor',
@@ -144,9 +166,7 @@ export const cluster = {
 
   history: query({
     summary: 'Get the activity of each node over the last ten minutes',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: HistoryShape,
   }),
@@ -164,43 +184,15 @@ export const cluster = {
   replicas: query({
     at: 'GET /api/cluster/replicas',
     summary: 'Compare the replicas of each partition',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
-    output: z.object({
-      /** The number of partitions, and the number whose replicas differ. */
-      total: z.int(),
-      differing: z.int(),
-      /** Up to 200 partitions, ordered by missing records and then by size. */
-      partitions: z
-        .array(
-          z.object({
-            partitionId: PartitionId,
-            /** The highest record count of any replica. */
-            records: z.int(),
-            replicas: z
-              .array(
-                z.object({
-                  node: NodeId,
-                  records: z.int(),
-                  state: z.enum(['equal', 'behind', 'differs', 'unknown']),
-                }),
-              )
-              .readonly(),
-          }),
-        )
-        .readonly(),
-      unreachable: Unreachable,
-    }),
+    output: ComparedReplicas,
   }),
 
   summary: query({
     at: 'GET /api/cluster/summary',
     summary: 'Get the digest of each node and its partitions',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: NodeSummary.array(),
   }),
@@ -209,9 +201,7 @@ export const cluster = {
     at: 'GET /metrics',
     alsoAt: 'GET /actuator/prometheus',
     summary: 'Get metrics in the Prometheus text format',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     servedBy: 'all nodes',
     input: NoInput,
     output: Text,

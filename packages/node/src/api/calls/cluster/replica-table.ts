@@ -1,28 +1,9 @@
 /** Compares the replicas of each partition by root hash and record count, without reading records. */
 import type { Held } from '../../../protocol/node-status.ts';
+import type { ComparedReplicas } from './procedures.ts';
 
-interface ReplicaState {
-  readonly node: string;
-  readonly records: number;
-  /** `behind`: fewer records than another replica. `differs`: the same count but different records. */
-  readonly state: 'equal' | 'behind' | 'differs' | 'unknown';
-}
-
-interface ComparedPartition {
-  readonly partitionId: string;
-  /** The highest record count of any replica. */
-  readonly records: number;
-  readonly replicas: readonly ReplicaState[];
-}
-
-export interface ComparedReplicas {
-  /** The number of partitions. */
-  readonly total: number;
-  /** The number of partitions whose replicas differ. */
-  readonly differing: number;
-  /** The compared partitions: those with the most missing records first, then the largest. */
-  readonly partitions: readonly ComparedPartition[];
-}
+type ComparedPartition = ComparedReplicas['partitions'][number];
+type ReplicaState = ComparedPartition['replicas'][number];
 
 interface Ranked {
   readonly partition: ComparedPartition;

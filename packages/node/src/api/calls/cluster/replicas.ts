@@ -4,15 +4,14 @@ import type { CommonParts } from '../../../peers/common-parts.ts';
 import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
-import { type ComparedReplicas, ReplicaTable } from './replica-table.ts';
+import type { ComparedReplicas } from './procedures.ts';
+import { ReplicaTable } from './replica-table.ts';
 
 export interface ReplicaSources extends CommonParts<'runtime' | 'placement'> {
   readonly peers: Peers<ReplicaCalls>;
   /** Returns this node's partitions that have changed since the cursor. Absent on a gateway. */
   readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
 }
-
-type Comparison = ComparedReplicas & { readonly unreachable?: string[] };
 
 const CACHE_MS = 1000;
 /** Expensive results are cached longer: this long per changed replica. */
@@ -21,14 +20,14 @@ const CACHE_MS_MAX = 10_000;
 const PARTITIONS_MAX = 200;
 const CALL_OPTIONS = { timeoutMs: 2000 };
 
-export function replicaComparison(sources: ReplicaSources): () => Promise<Comparison> {
+export function replicaComparison(sources: ReplicaSources): () => Promise<ComparedReplicas> {
   const { runtime, peers, placement } = sources;
   const table = new ReplicaTable((partition) => placement.replicaSet(partition));
   const cursors = new Map<string, HeldCursor | undefined>();
-  let last: Promise<Comparison> | undefined;
+  let last: Promise<ComparedReplicas> | undefined;
   let untilMs = 0;
 
-  const compare = async (): Promise<Comparison> => {
+  const compare = async (): Promise<ComparedReplicas> => {
     untilMs = Number.POSITIVE_INFINITY;
     const unreachable: string[] = [];
     let changes = 0;

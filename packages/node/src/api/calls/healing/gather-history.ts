@@ -117,23 +117,15 @@ async function gatherLinks(peers: Peers, own: HistoryHandlers | undefined): Prom
   const reportOf = (from: string, to: string) => responses.get(from)?.links.find((link) => link.to === to);
   const linkOf = (from: string, to: string): HealingLinks['links'][number] => {
     const report = reportOf(from, to);
-    const {
-      latencyMs = null,
-      pendingHints = 0,
-      hintRecords = 0,
-      hintBytes = 0,
-      pushedBytes = 0,
-    } = report ?? {};
-    const repairBytes = pushedBytes + (reportOf(to, from)?.pulledBytes ?? 0);
     return {
       from,
       to,
       state: report?.state ?? 'unknown',
-      latencyMs,
-      pendingHints,
-      hintRecords,
-      hintBytes,
-      repairBytes,
+      latencyMs: report?.latencyMs ?? null,
+      pendingHints: report?.pendingHints ?? 0,
+      hintRecords: report?.hintRecords ?? 0,
+      hintBytes: report?.hintBytes ?? 0,
+      repairBytes: (report?.pushedBytes ?? 0) + (reportOf(to, from)?.pulledBytes ?? 0),
     };
   };
   const { nodeIds } = peers;

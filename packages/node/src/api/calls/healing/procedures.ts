@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { LossId } from '../../../protocol/loss-messages.ts';
 import { NoInput, PageLimit, PartitionId } from '../../../protocol/schemas.ts';
-import { mutation, query } from '../json-call.ts';
+import { mutation, OBSERVE, OPERATE, query } from '../json-call.ts';
 import { Time } from '../time-input.ts';
 import { AcknowledgedShape, HistoryShape, LinksShape, LossesShape } from './history-shapes.ts';
 
@@ -42,9 +42,7 @@ export const healing = {
   losses: query({
     at: 'GET /api/losses',
     summary: 'List the losses of data, including the acknowledged ones',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: LossesShape,
   }),
@@ -52,9 +50,7 @@ export const healing = {
   acknowledgeLoss: mutation({
     at: 'POST /api/losses/:id/acknowledge',
     summary: 'Accept a loss, so that health and verification stop reporting it',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: true,
     input: z.strictObject({ id: LossId }),
     output: AcknowledgedShape,
@@ -64,9 +60,7 @@ export const healing = {
   links: query({
     at: 'GET /api/healing/links',
     summary: 'Get the latency, hints and repair traffic between the nodes',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: LinksShape,
   }),

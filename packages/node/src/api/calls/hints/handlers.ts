@@ -4,19 +4,14 @@ import { formatVersion, MendlogError, type StoredHintBatch, unlessUnreachable } 
 import { hintedVersions } from '@mendlog/core/repair';
 import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
-import type { HintedHandoff } from '../../../repair/hints/hinted-handoff.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
 import type { Nodes } from '../cluster-nodes.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import type { hints as declared, HintStats, HintsPage } from './procedures.ts';
 
 type HintEntry = HintsPage['hints'][number];
 
-export interface HintParts {
-  readonly peers: Peers<ReplicaCalls>;
-  readonly hints: HintedHandoff;
-}
-
-export function hintsOnNode({ peers, hints }: HintParts): Handlers<typeof declared> {
+export function hintsOnNode({ peers, hints }: Replica): Handlers<typeof declared> {
   return {
     stats: () => hints.stats(),
 

@@ -8,7 +8,7 @@ import {
   Unreachable,
   VersionText,
 } from '../../../protocol/schemas.ts';
-import { mutation, query } from '../json-call.ts';
+import { mutation, OBSERVE, OPERATE, query } from '../json-call.ts';
 
 const Stats = z.object({
   pending: z.int(),
@@ -46,9 +46,7 @@ export const hints = {
   pending: query({
     at: 'GET /api/hints/pending',
     summary: 'List pending hints',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: PageInput,
     output: HintsPage,
   }),
@@ -56,9 +54,7 @@ export const hints = {
   stats: query({
     at: 'GET /api/hints/stats',
     summary: 'Get hint statistics',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: Stats,
   }),
@@ -66,9 +62,7 @@ export const hints = {
   drop: mutation({
     at: 'POST /api/hints/drop',
     summary: 'Discard pending hints',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: true,
     input: z.strictObject({
       target: NodeId.optional(),

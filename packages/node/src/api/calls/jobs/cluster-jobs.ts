@@ -48,15 +48,10 @@ export function clusterJobs(
    */
   async function onOwner(jobId: string, send: (node: NodeJobs) => Promise<unknown>): Promise<void> {
     const { nodeIds } = peers;
-    await Promise.any(nodeIds.map(async (nodeId) => send(jobsOf(nodeId)))).catch(
-      ({ errors }: AggregateError) => {
-        throw failureOf(
-          jobId,
-          nodeIds,
-          errors.map((thrown) => toMendlogError(thrown)),
-        );
-      },
-    );
+    const sendings = nodeIds.map(async (nodeId) => send(jobsOf(nodeId)));
+    await Promise.any(sendings).catch(({ errors }: AggregateError) => {
+      throw failureOf(jobId, nodeIds, errors);
+    });
   }
 
   async function setPaused(isPaused: boolean, jobId: string | undefined): Promise<PauseResult> {
@@ -125,10 +120,11 @@ function isSilence(error: MendlogError): boolean {
 }
 
 /**
- * Chooses the error to report when every node has failed a request about a job. `errors` holds each node's error, in
+ * Chooses the error to report when every node has failed a request about a job. `thrown` holds each node's error, in
  * the order of `nodeIds`.
  */
-function failureOf(jobId: string, nodeIds: readonly string[], errors: readonly MendlogError[]): MendlogError {
+function failureOf(jobId: string, nodeIds: readonly string[], thrown: readonly unknown[]): MendlogError {
+  const errors = thrown.map((one) => toMendlogError(one));
   const refusals = errors.filter((error) => error.code !== 'NOT_FOUND' && !isSilence(error));
   const refusal = refusals.find(({ code }) => code !== 'UNAVAILABLE') ?? refusals[0];
   if (refusal !== undefined) return refusal;

@@ -2,7 +2,7 @@
 import { JOB_REASONS, JOB_STATUSES } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { NodeId, NoInput, PageLimit, PartitionId, Unreachable } from '../../../protocol/schemas.ts';
-import { mutation, query } from '../json-call.ts';
+import { mutation, OBSERVE, OPERATE, query } from '../json-call.ts';
 
 const JobsQueryShape = z.strictObject({
   status: z.enum(JOB_STATUSES).optional(),
@@ -83,7 +83,7 @@ const OneJob = z.strictObject({ jobId: z.string().max(100) });
 const Cancelled = z.object({ cancelled: z.string() });
 
 /** The policy of every call that starts or stops repairs. */
-const CONTROL = { needs: 'operate', route: 'local', scope: 'cluster', audit: true } as const;
+const CONTROL = { ...OPERATE, audit: true } as const;
 
 const JOB_CONTROL = {
   ...CONTROL,
@@ -95,9 +95,7 @@ export const jobs = {
   list: query({
     at: 'GET /api/jobs',
     summary: 'List the repair jobs of all nodes with their progress, newest first',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     // This call waits for calls that take a query slot on the other nodes, so it must not hold one itself.
     takesSlot: false,
     input: JobsQueryShape,
@@ -143,9 +141,7 @@ export const antiEntropy = {
   jobs: query({
     at: 'GET /api/coordinator/jobs',
     summary: 'List anti-entropy jobs, newest first',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: JobsQueryShape,
     output: JobsPage,
   }),
@@ -163,9 +159,7 @@ export const antiEntropy = {
   preview: query({
     at: 'GET /api/coordinator/preview',
     summary: 'Preview the records that anti-entropy would repair',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: z.strictObject({ partitionId: PartitionId.optional() }),
     output: PreviewShape,
     errors: ['READ_TIMEOUT'],

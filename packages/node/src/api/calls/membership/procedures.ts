@@ -3,8 +3,7 @@
 import { MEMBERS_MAX, MOVE_PHASES } from '@mendlog/core/cluster';
 import { z } from 'zod';
 import { NodeId, NoInput, ReplicationFactor } from '../../../protocol/schemas.ts';
-import { valid } from '../error-shape.ts';
-import { mutation, query } from '../json-call.ts';
+import { mutation, OBSERVE, OPERATE, query } from '../json-call.ts';
 
 const NodeIds = z.array(NodeId).max(MEMBERS_MAX).readonly().optional();
 
@@ -23,11 +22,6 @@ const Change = z.strictObject({
   dryRun: z.boolean().optional(),
 });
 export type MembershipRequest = z.input<typeof Change>;
-
-/** Validates a membership change from an in-process caller, which bypasses the API's validation. Throws BAD_REQUEST. */
-export function validChange(change: MembershipRequest): MembershipRequest {
-  return valid(Change, change);
-}
 
 const Plan = z.object({
   /** Identifies the change in the status. */
@@ -81,9 +75,7 @@ export const membership = {
   status: query({
     at: 'GET /api/membership',
     summary: 'Get the members, the nodes that wait to be added, and the change in progress',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: Status,
   }),
@@ -91,9 +83,7 @@ export const membership = {
   change: mutation({
     at: 'POST /api/membership/change',
     summary: 'Begin to add or remove nodes, or to change the replication factor',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: true,
     input: Change,
     output: Plan,
@@ -103,9 +93,7 @@ export const membership = {
   abort: mutation({
     at: 'POST /api/membership/abort',
     summary: 'Abort the membership change in progress',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: true,
     input: NoInput,
     output: Status,

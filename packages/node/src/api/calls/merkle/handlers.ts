@@ -4,15 +4,10 @@ import { MendlogError } from '@mendlog/core';
 import { addressOf } from '../../../common/peer-list.ts';
 import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
-import type { MerkleService } from '../../../repair/merkle-view/merkle-service.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
 import type { Nodes } from '../cluster-nodes.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import type { merkle as declared } from './procedures.ts';
-
-export interface MerkleParts {
-  readonly peers: Peers<ReplicaCalls>;
-  readonly merkle: MerkleService;
-}
 
 /** Resolves two node IDs or URLs to node IDs. Throws NOT_FOUND, or BAD_REQUEST if both name the same node. */
 export function twoNodes(
@@ -26,7 +21,7 @@ export function twoNodes(
   return [first, second];
 }
 
-export function merkleOnNode({ peers, merkle }: MerkleParts): Handlers<typeof declared> {
+export function merkleOnNode({ peers, merkle }: Replica<ReplicaCalls>): Handlers<typeof declared> {
   return {
     async build({ partitionId, nodeUrl }) {
       const nodeId = nodeIdOf(peers, nodeUrl);
@@ -104,6 +99,5 @@ function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: string): str
 
 /** Parses a URL whose scheme is optional. Returns undefined if it is invalid. */
 function urlFrom(text: string): URL | undefined {
-  const url = text.includes('://') ? text : `http://${text}`;
-  return URL.canParse(url) ? new URL(url) : undefined;
+  return URL.parse(text.includes('://') ? text : `http://${text}`) ?? undefined;
 }

@@ -9,7 +9,7 @@ import {
   Unreachable,
   VersionText,
 } from '../../../protocol/schemas.ts';
-import { mutation, query } from '../json-call.ts';
+import { mutation, OBSERVE, OPERATE, query } from '../json-call.ts';
 
 /** A node by its address, its id, or a URL whose host is its id. */
 const NodeUrl = z
@@ -22,9 +22,7 @@ export const merkle = {
   build: mutation({
     at: 'POST /api/merkle/build',
     summary: 'Build the Merkle tree of a partition on one node',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: false,
     input: z.strictObject({ partitionId: PartitionId, nodeUrl: NodeUrl }),
     output: MerkleBuild,
@@ -34,9 +32,7 @@ export const merkle = {
   compare: mutation({
     at: 'POST /api/merkle/compare',
     summary: 'Compare a partition on two nodes',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: false,
     input: z.strictObject({
       partitionId: PartitionId,
@@ -50,9 +46,7 @@ export const merkle = {
   differences: query({
     at: 'GET /api/merkle/differences/:partitionId',
     summary: 'List the records that are missing or different between two nodes',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     input: z.strictObject({ partitionId: PartitionId, node1: NodeUrl, node2: NodeUrl }),
     output: z.object({
       partitionId: PartitionId,
@@ -75,9 +69,7 @@ export const merkle = {
   health: query({
     at: 'GET /api/merkle/health',
     summary: 'Get the digest kernel and Merkle tree cache status',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: z.object({
       status: z.literal('UP'),

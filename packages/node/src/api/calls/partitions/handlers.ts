@@ -5,36 +5,22 @@ import { mergePartitions } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { compareZones, timeZoneNamed } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
-import type { Catalog } from '../../../cluster/catalog/catalog.ts';
-import {
-  type PartitionChanges,
-  partitionTotals,
-} from '../../../cluster/catalog/create-trim-drop-partitions.ts';
+import { partitionTotals } from '../../../cluster/catalog/create-trim-drop-partitions.ts';
 import { heldPartitions } from '../../../common/held-partitions.ts';
 import { KeyedMutex } from '../../../common/keyed-mutex.ts';
-import type { CommonParts } from '../../../peers/common-parts.ts';
 import { coordinatorOf } from '../../../peers/coordinator-of-partition.ts';
-import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { PartitionChange, PartitionDetails } from '../../../protocol/partition-details.ts';
-import type { RecordService } from '../../../protocol/record-service.ts';
 import { rerouted } from '../../../quorum/reroute-when-draining.ts';
+import type { Replica } from '../../../replica/replica-lifecycle.ts';
 import type { Nodes } from '../cluster-nodes.ts';
 import type { ReplicaCalls } from '../replica-calls.ts';
 import type { partitions } from './procedures.ts';
 
-export interface PartitionParts extends CommonParts<'store' | 'placement'> {
-  readonly peers: Peers<ReplicaCalls>;
-  readonly recovery: { expectFounded(): void };
-  readonly catalog: Catalog;
-  readonly changes: PartitionChanges;
-  readonly records: RecordService;
-}
-
 /** The records by which a sender's time zone is judged. */
 const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000, descending: true };
 
-export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partitions> {
+export function partitionsOnNode(parts: Replica<ReplicaCalls>): Handlers<typeof partitions> {
   const { store, peers, catalog, changes, records } = parts;
   const adoptions = new KeyedMutex();
 

@@ -1,7 +1,7 @@
 /** Kills and restarts the nodes of a `mendlog dev` or `npm start` cluster, and runs the demo's actions. */
 import { z } from 'zod';
 import { NodeId, NoInput } from '../../../protocol/schemas.ts';
-import { mutation, query } from '../json-call.ts';
+import { mutation, OBSERVE, OPERATE, query } from '../json-call.ts';
 
 const Processes = z.object({
   processes: z.array(
@@ -33,18 +33,14 @@ export type DemoAction = z.infer<typeof DemoAction>;
 export const processes = {
   list: query({
     summary: 'List the nodes that can be killed and restarted',
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: Processes,
   }),
 
   kill: mutation({
     summary: 'Kill a node with SIGKILL to simulate a crash',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: false,
     input: OneNode,
     output: Processes,
@@ -52,9 +48,7 @@ export const processes = {
 
   start: mutation({
     summary: 'Start a stopped node',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: false,
     input: OneNode,
     output: Processes,
@@ -62,18 +56,14 @@ export const processes = {
 
   demo: query({
     summary: "Get the state of the demo's actions",
-    needs: 'observe',
-    route: 'local',
-    scope: 'cluster',
+    ...OBSERVE,
     input: NoInput,
     output: DemoState,
   }),
 
   act: mutation({
     summary: "Write, read or corrupt the demo's temporary data",
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
+    ...OPERATE,
     audit: false,
     input: DemoAction,
     output: z.object({ message: z.string() }),

@@ -223,13 +223,8 @@ export function recordHandlers(
 }
 
 /** Whether a put or delete has a condition or an idempotency key, which only a serial partition's owner can honor. */
-function needsOwner({
-  partitionId,
-  idempotencyKey,
-  ifAbsent,
-  ifVersion,
-  preconditions,
-}: WriteInput & KeyConditions): boolean {
+function needsOwner(input: WriteInput & KeyConditions): boolean {
+  const { partitionId, idempotencyKey, ifAbsent, ifVersion, preconditions } = input;
   if (idempotencyKey !== undefined) {
     expectSerialPartition(partitionId, 'a put or delete with an idempotency key');
     return true;

@@ -28,10 +28,12 @@ function valueJson(value: Uint8Array): { message: string } | { messageBase64: st
   }
 }
 
-export function valueBytes(input: {
+export interface MessageOfWrite {
   message?: string | undefined;
   messageBase64?: string | undefined;
-}): Uint8Array {
+}
+
+export function valueBytes(input: MessageOfWrite): Uint8Array {
   if (input.message !== undefined) {
     // A lone surrogate cannot be encoded in UTF-8 and would be stored as a replacement character.
     if (!input.message.isWellFormed()) {

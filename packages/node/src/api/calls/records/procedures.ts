@@ -5,6 +5,7 @@ import { BALLOTS_NAMES } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import {
   Counter,
+  Flag,
   IdempotencyKey,
   Level,
   PageLimit,
@@ -18,6 +19,7 @@ import {
 import { mutation, query } from '../json-call.ts';
 import { subscription } from '../json-subscription.ts';
 import { Position, Time } from '../time-input.ts';
+import type { MessageOfWrite } from './message.ts';
 import { SNAPSHOT_TEXT_MAX } from './snapshot-cursors.ts';
 import { takeTailEvent } from './tail-events.ts';
 
@@ -27,11 +29,6 @@ const messageOfWrite = {
   /** The value in base64. Exactly one of `message` and `messageBase64` is required. */
   messageBase64: z.base64().optional(),
 };
-
-interface MessageOfWrite {
-  message?: string | undefined;
-  messageBase64?: string | undefined;
-}
 
 function withOneMessage<Input extends z.ZodType<MessageOfWrite>>(input: Input): Input {
   return input
@@ -76,10 +73,6 @@ const ScanCursor = z
   });
 /** Set if the page belongs to a snapshot: the head at which that shows the partition. */
 const head = Counter.optional();
-/** A boolean, which a query string spells out. */
-const Flag = z.union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
-  error: 'expected true or false',
-});
 const Message = z.union([z.string(), z.strictObject({ messageBase64: z.base64() })], {
   error: 'expected a string or { messageBase64 }',
 });
@@ -141,12 +134,16 @@ export const WRITE_ERRORS: readonly ErrorCode[] = [
   'DISK_FAILED',
 ];
 
-const APPEND_ERRORS: readonly ErrorCode[] = [
-  ...WRITE_ERRORS,
-  'CONFLICT',
-  'IDEMPOTENCY_CONFLICT',
-  'READ_TIMEOUT',
-];
+const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
+
+/** What all writes have in common. Each names the permission that it needs. */
+const WRITE = {
+  route: 'local',
+  scope: 'custom',
+  audit: false,
+  takesIdempotencyKey: true,
+  errors: [...WRITE_ERRORS, 'CONFLICT', 'IDEMPOTENCY_CONFLICT', 'READ_TIMEOUT'],
+} as const;
 
 /** Makes a write safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();
@@ -161,9 +158,7 @@ export const records = {
     summary: 'Append a record',
     needs: 'append',
     refusedPartitions: [BALLOTS_NAMES],
-    route: 'local',
-    scope: 'custom',
-    audit: false,
+    ...WRITE,
     input: withOneMessage(
       z.strictObject({
         partitionId: PartitionId,
@@ -175,8 +170,6 @@ export const records = {
     ),
     output: Written,
     status: 201,
-    errors: APPEND_ERRORS,
-    takesIdempotencyKey: true,
   }),
 
   appendMany: mutation({
@@ -185,9 +178,7 @@ export const records = {
     summary: 'Append one record per line, all or nothing',
     needs: 'append',
     refusedPartitions: [BALLOTS_NAMES],
-    route: 'local',
-    scope: 'custom',
-    audit: false,
+    ...WRITE,
     input: z.strictObject({
       partitionId: PartitionId,
       /** The values to append. Either all are written, or none. */
@@ -203,8 +194,6 @@ export const records = {
     /** `id` and `version` belong to the first record. The other records have consecutive IDs. */
     output: Written.extend({ records: z.int() }),
     status: 201,
-    errors: APPEND_ERRORS,
-    takesIdempotencyKey: true,
   }),
 
   put: mutation({
@@ -213,9 +202,7 @@ export const records = {
     summary: 'Put a record under a key',
     needs: 'put',
     refusedPartitions: [BALLOTS_NAMES],
-    route: 'local',
-    scope: 'custom',
-    audit: false,
+    ...WRITE,
     input: withOneMessage(
       z.strictObject({
         partitionId: PartitionId,
@@ -228,17 +215,13 @@ export const records = {
       }),
     ),
     output: Written,
-    errors: APPEND_ERRORS,
-    takesIdempotencyKey: true,
   }),
 
   get: query({
     at: 'GET /api/keys/:partitionId/:key',
     hasEntityTag: true,
     summary: 'Read the latest record for a key',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
+    ...READ,
     takesSlot: false,
     input: KeyInput,
     output: FoundRecord,
@@ -251,13 +234,9 @@ export const records = {
     summary: 'Delete a key',
     needs: 'delete',
     refusedPartitions: [BALLOTS_NAMES],
-    route: 'local',
-    scope: 'custom',
-    audit: false,
+    ...WRITE,
     input: KeyInput.extend({ consistency: WriteLevel.optional(), ...keyConditions, bounds, idempotencyKey }),
     output: Written,
-    errors: APPEND_ERRORS,
-    takesIdempotencyKey: true,
   }),
 
   writeAll: mutation({
@@ -265,9 +244,7 @@ export const records = {
     summary: 'Store puts, deletes and appends in a serial partition, all or none',
     // Permissions are checked for each write.
     needs: 'token',
-    route: 'local',
-    scope: 'custom',
-    audit: false,
+    ...WRITE,
     input: z.strictObject({
       partitionId: PartitionId,
       /** All conditions refer to the state before the call. */
@@ -282,16 +259,12 @@ export const records = {
     }),
     /** `id` and `version` belong to the first write. `versions` has that of each. */
     output: Written.extend({ versions: z.array(VersionText) }),
-    errors: APPEND_ERRORS,
-    takesIdempotencyKey: true,
   }),
 
   head: query({
     at: 'GET /api/head/:partitionId',
     summary: "Read a serial partition's highest counter",
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
+    ...READ,
     takesSlot: false,
     input: z.strictObject({ partitionId: PartitionId }),
     output: z.object({ partitionId: PartitionId, head: Counter }),
@@ -301,9 +274,7 @@ export const records = {
   entries: query({
     at: 'GET /api/keys/:partitionId',
     summary: 'List the live keys with their records, in key order',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
+    ...READ,
     input: z.strictObject({
       partitionId: PartitionId,
       prefix: z.string().max(LIMITS.keyBytesMax).default(''),
@@ -327,9 +298,7 @@ export const records = {
   read: query({
     at: 'GET /api/read/:partitionId/:id',
     summary: 'Read a record by counter or version',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
+    ...READ,
     takesSlot: false,
     input: z.strictObject({ partitionId: PartitionId, id: RecordIdText, consistency: Level.optional() }),
     output: FoundRecord,
@@ -339,9 +308,7 @@ export const records = {
   scan: query({
     at: 'GET /api/scan/:partitionId',
     summary: 'Read a range of records in order of version, or in reverse',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
+    ...READ,
     input: z.strictObject({
       partitionId: PartitionId,
       /** First and last record id, both included. */
@@ -369,9 +336,7 @@ export const records = {
 
   tail: subscription(takeTailEvent)({
     summary: 'Follow a partition, or all that match some patterns',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
+    ...READ,
     input: z.strictObject({
       /** A partition, a `prefix*` pattern, or a list of both. */
       partitionId: z.union([RulePattern, PartitionId, PartitionPatterns.refine(({ length }) => length > 0)], {

@@ -39,13 +39,13 @@ const NewToken = z.strictObject({
 });
 export type NewTokenInput = z.input<typeof NewToken>;
 
+const ANY_TOKEN = { needs: 'token', route: 'local', scope: 'cluster' } as const;
+
 export const tokens = {
   create: mutation({
     at: 'POST /api/tokens',
     summary: 'Create a token with at most the permissions of the caller',
-    needs: 'token',
-    route: 'local',
-    scope: 'cluster',
+    ...ANY_TOKEN,
     audit: true,
     input: NewToken,
     output: TokenFacts.extend({
@@ -61,9 +61,7 @@ export const tokens = {
   list: query({
     at: 'GET /api/tokens',
     summary: 'List the tokens that the caller can revoke',
-    needs: 'token',
-    route: 'local',
-    scope: 'cluster',
+    ...ANY_TOKEN,
     input: NoInput,
     output: z.object({
       tokens: z.array(TokenFacts),
@@ -75,9 +73,7 @@ export const tokens = {
   revoke: mutation({
     at: 'DELETE /api/tokens/:id',
     summary: 'Revoke a token and all tokens issued from it',
-    needs: 'token',
-    route: 'local',
-    scope: 'cluster',
+    ...ANY_TOKEN,
     audit: true,
     input: z.strictObject({ id: TokenId }),
     output: Revocation,

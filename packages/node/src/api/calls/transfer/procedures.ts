@@ -43,6 +43,7 @@ export interface Segments {
 }
 
 const READ = { needs: 'read', route: 'partition', scope: 'partition' } as const;
+const OWNER = { needs: 'token', route: 'any node', scope: 'owner' } as const;
 
 export const transfer = {
   describe: query(AtLevel, READ).returns<Described>(),
@@ -61,9 +62,7 @@ export const transfer = {
    * Returns the hashed IDs of the stores that founded the cluster, which identify it. Empty with a custom storage
    * engine.
    */
-  founders: query(z.object({}), { needs: 'token', route: 'any node', scope: 'owner' }).returns<
-    readonly string[]
-  >(),
+  founders: query(z.object({}), OWNER).returns<readonly string[]>(),
 
   /** Stores encoded records on a majority of the replicas, keeping their original versions. */
   load: mutation(z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }), {
@@ -74,17 +73,11 @@ export const transfer = {
     audit: ({ partition, trimTo = 0 }) => (trimTo > 0 ? { partitionId: partition, trimTo } : undefined),
   }).returns<Loaded>(),
   /** A page of the valid tokens in order of ID, with their hashes. */
-  tokens: query(z.object({ after: z.string().max(100) }), {
-    needs: 'token',
-    route: 'any node',
-    scope: 'owner',
-  }).returns<{
+  tokens: query(z.object({ after: z.string().max(100) }), OWNER).returns<{
     readonly tokens: readonly TokenEntry[];
   }>(),
   loadTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) }), {
-    needs: 'token',
-    route: 'any node',
-    scope: 'owner',
+    ...OWNER,
     // An empty list only checks the caller's permission.
     audit: ({ tokens }) =>
       tokens.length > 0 ? { tokens: tokens.map(({ id, name }) => ({ id, name })) } : undefined,

@@ -1,6 +1,6 @@
 /** Calls that show whether replicas are equal. Each covers the whole cluster, and repairs nothing. */
 import { z } from 'zod';
-import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.ts';
+import { Flag, NodeId, PageInput, PartitionId } from '../../../protocol/schemas.ts';
 import {
   MerkleTreePairShape,
   ProofStatusShape,
@@ -34,12 +34,7 @@ const VerifyShape = z.strictObject({
   ...SELECTION,
   limit: wholeNumber(1, 10_000).default(100),
   /** First reads and checks the stored bytes on every replica. It needs the permission `operate`. */
-  deep: z
-    .union(
-      [z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')],
-      'expected true or false',
-    )
-    .optional(),
+  deep: Flag.optional(),
   /** With `deep`: the uncompressed bytes that each node reads per second. Defaults to 64 MiB, and 0 is no limit. */
   bytesPerSecondMax: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
   /** With `deep`: how long the call reads before it responds with its progress and `next`. Defaults to 5 seconds. */

@@ -2,6 +2,7 @@
 import {
   checkNames,
   checkSchema,
+  codeOf,
   cursorPages,
   eachKeyOnce,
   errorOfCall,
@@ -364,7 +365,7 @@ export class BrowserPartition<T = unknown, Input = T> {
       const record = await this.#call('query', name, input);
       return record.deleted === true ? undefined : record;
     } catch (thrown) {
-      if (isNotFound(thrown)) return undefined;
+      if (codeOf(thrown) === 'NOT_FOUND') return undefined;
       throw errorOfCall(thrown, name, this.name);
     }
   }
@@ -374,7 +375,7 @@ export class BrowserPartition<T = unknown, Input = T> {
       return await this.#call('query', 'scan', range);
     } catch (thrown) {
       // A partition does not exist until its first write.
-      if (isNotFound(thrown)) return { records: [] };
+      if (codeOf(thrown) === 'NOT_FOUND') return { records: [] };
       throw thrown;
     }
   }
@@ -433,8 +434,4 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
 function jsonOf(write: AtomicWrite<unknown>, schema: Schema<unknown> | undefined): object {
   if ('append' in write) return { ...write, append: textOf(write.append, schema) };
   return 'put' in write ? { ...write, value: undefined, message: textOf(write.value, schema) } : write;
-}
-
-function isNotFound(thrown: unknown): boolean {
-  return typeof thrown === 'object' && thrown !== null && Reflect.get(thrown, 'code') === 'NOT_FOUND';
 }

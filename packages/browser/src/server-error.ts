@@ -33,9 +33,6 @@ export function errorOfResponse(
 }
 
 function shapeIn(error: unknown): ErrorShape | undefined {
-  let value = error;
-  for (const name of ['data', 'mendlog'])
-    value = typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
-  const isShape = typeof value === 'object' && value !== null && isErrorCode(Reflect.get(value, 'code'));
-  return isShape ? (value as ErrorShape) : undefined;
+  const shape = Object(error).data?.mendlog;
+  return isErrorCode(shape?.code) ? shape : undefined;
 }

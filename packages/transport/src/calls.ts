@@ -47,23 +47,38 @@ export interface Subscription<Input, Item> {
   subscribe(input: Input, options: SubscribeOptions<Item>): { unsubscribe(): void };
 }
 
-/** Creates an RPC proxy that sends its calls with `send`. */
-export function callsOver<Calls extends object>(send: SendCall, defaultTimeoutMs: number): Calls {
-  const request = (type: 'query' | 'mutation') => (path: string, input: unknown, options: CallOptions) =>
-    new Promise((resolve, reject) => {
-      const { timeoutMs = defaultTimeoutMs, traceparent, lane, mayAbandon } = options;
-      const call = { type, path, input, timeoutMs, traceparent, lane, mayAbandon };
-      try {
-        if (options.signal === undefined) send(call, { resolve, reject });
-        else sendUntilAborted(send, call, { resolve, reject }, options.signal);
-      } catch (error) {
-        reject(toMendlogError(error));
-      }
-    });
-  return callsAt('', {
-    query: request('query'),
-    mutate: request('mutation'),
-    subscribe: (path, input, options) => subscribe(send, { path, input }, options),
+/** Creates an RPC proxy that sends its calls with `send`. Its nested members are created on first access. */
+export function callsOver<Calls extends object>(send: SendCall, defaultTimeoutMs: number, path = ''): Calls {
+  const request =
+    (type: 'query' | 'mutation') =>
+    (input: unknown, options: CallOptions = {}) =>
+      new Promise((resolve, reject) => {
+        const { timeoutMs = defaultTimeoutMs, traceparent, lane, mayAbandon } = options;
+        const call = { type, path, input, timeoutMs, traceparent, lane, mayAbandon };
+        try {
+          if (options.signal === undefined) send(call, { resolve, reject });
+          else sendUntilAborted(send, call, { resolve, reject }, options.signal);
+        } catch (error) {
+          reject(toMendlogError(error));
+        }
+      });
+  const members = new Map<string, unknown>([
+    // The proxy must not look like a promise when it is awaited.
+    ['then', undefined],
+    ['query', request('query')],
+    ['mutate', request('mutation')],
+    [
+      'subscribe',
+      (input: unknown, options: SubscribeOptions<unknown>) => subscribe(send, { path, input }, options),
+    ],
+  ]);
+  const nested = (name: string) => callsOver(send, defaultTimeoutMs, path === '' ? name : `${path}.${name}`);
+  return new Proxy(Object.create(null), {
+    get(_, name) {
+      if (typeof name !== 'string') return undefined;
+      if (!members.has(name)) members.set(name, nested(name));
+      return members.get(name);
+    },
   });
 }
 
@@ -92,38 +107,6 @@ function subscribe(
     onError(toMendlogError(error));
   }
   return { unsubscribe: () => sent?.cancel() };
-}
-
-interface Verbs {
-  query(path: string, input: unknown, options: CallOptions): unknown;
-  mutate(path: string, input: unknown, options: CallOptions): unknown;
-  subscribe(path: string, input: unknown, options: SubscribeOptions<unknown>): unknown;
-}
-
-/** Returns a proxy whose nested members are created on first access. */
-function callsAt(path: string, verbs: Verbs) {
-  const members = new Map<string, unknown>();
-  const memberOf = (name: string): unknown => {
-    switch (name) {
-      // The proxy must not look like a promise when it is awaited.
-      case 'then':
-        return undefined;
-      case 'query':
-      case 'mutate':
-        return (input: unknown, options: CallOptions = {}) => verbs[name](path, input, options);
-      case 'subscribe':
-        return (input: unknown, options: SubscribeOptions<unknown>) => verbs.subscribe(path, input, options);
-      default:
-        return callsAt(path === '' ? name : `${path}.${name}`, verbs);
-    }
-  };
-  return new Proxy(Object.create(null), {
-    get(_, name) {
-      if (typeof name !== 'string') return undefined;
-      if (!members.has(name)) members.set(name, memberOf(name));
-      return members.get(name);
-    },
-  });
 }
 
 export type OutgoingCall = (Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'>) & {

@@ -187,14 +187,8 @@ function isPositive(value: unknown): value is number {
 }
 
 function isErrorShape(body: unknown): body is ErrorShape {
-  return (
-    typeof body === 'object' &&
-    body !== null &&
-    'code' in body &&
-    isErrorCode(body.code) &&
-    'message' in body &&
-    typeof body.message === 'string'
-  );
+  const { code, message } = Object(body);
+  return isErrorCode(code) && typeof message === 'string';
 }
 
 /**

@@ -41,11 +41,11 @@ interface PendingCallsOptions {
 const BULK_MS_MAX = 300_000;
 
 export class PendingCalls {
+  grant: Grant = GRANT_DEFAULT;
   readonly #options: PendingCallsOptions;
   readonly #url: string;
   readonly #calls = new Map<number, PendingCall>();
   readonly #deadlines: Deadlines<PendingCall>;
-  #grant = GRANT_DEFAULT;
   #bytes = 0;
   #subscriptions = 0;
 
@@ -59,14 +59,10 @@ export class PendingCalls {
     });
   }
 
-  set grant(grant: Grant) {
-    this.#grant = grant;
-  }
-
   /** Throws OVERLOADED if a request of this size would exceed the in-flight limits that the server granted. */
   checkCapacity(bytes: number, lane: Lane): void {
     const full = !isWithin(
-      this.#grant,
+      this.grant,
       { calls: this.#calls.size - this.#subscriptions + 1, bytes: this.#bytes + bytes },
       lane === 'control',
     );

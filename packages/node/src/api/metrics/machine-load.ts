@@ -1,15 +1,11 @@
 /** CPU usage, sampled on demand. */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-export interface MachineLoad {
-  /** CPU cores used since the previous sample; 0.5 is half a core. */
-  readonly cores: number;
-}
-
 /** Calls within this window reuse the last CPU sample. */
 const WINDOW_MS = 4000;
 
-export function machineLoad(nowMs = () => systemRuntime.now()): () => MachineLoad {
+/** Returns a reader of the CPU cores used since the previous sample; 0.5 is half a core. */
+export function machineLoad(nowMs = () => systemRuntime.now()): () => { readonly cores: number } {
   let sinceMs = nowMs();
   let usage = process.cpuUsage();
   let cores = 0;

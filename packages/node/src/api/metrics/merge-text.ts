@@ -19,9 +19,7 @@ export function mergeMetricsTexts(texts: readonly string[]): string {
         current?.samples.push(line);
         continue;
       }
-      const name = comment[1] ?? '';
-      current = families.get(name) ?? { head: [], samples: [] };
-      families.set(name, current);
+      current = families.getOrInsert(comment[1] ?? '', { head: [], samples: [] });
       if (!current.head.includes(line)) current.head.push(line);
     }
   }

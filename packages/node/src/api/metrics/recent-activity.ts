@@ -24,10 +24,8 @@ export class RecentActivity {
   readonly #writes = new LatencyHistogram();
   readonly #readLatencies = new LatencyHistogram();
   #beganMs: number;
-  #records = 0;
-  #reads = 0;
-  #failed = 0;
-  #readRepairs = 0;
+  /** The counts of the current step. */
+  #step = { ...NOTHING };
 
   constructor(nowMs = () => systemRuntime.now()) {
     this.#nowMs = nowMs;
@@ -36,21 +34,21 @@ export class RecentActivity {
 
   wrote(records: number, failed: number, seconds: number): void {
     this.#advance();
-    this.#records += records;
-    this.#failed += failed;
+    this.#step.records += records;
+    this.#step.failed += failed;
     if (records > 0) this.#writes.record(seconds * 1000);
   }
 
   read(reads: number, failed: number, seconds: number): void {
     this.#advance();
-    this.#reads += reads;
-    this.#failed += failed;
+    this.#step.reads += reads;
+    this.#step.failed += failed;
     if (reads > 0) this.#readLatencies.record(seconds * 1000);
   }
 
   readRepair(): void {
     this.#advance();
-    this.#readRepairs++;
+    this.#step.readRepairs++;
   }
 
   get activity(): Activity {
@@ -64,10 +62,7 @@ export class RecentActivity {
     if (steps === 0) return;
     this.#beganMs += steps * STEP_MS;
     this.#points.push({
-      records: this.#records,
-      reads: this.#reads,
-      failed: this.#failed,
-      readRepairs: this.#readRepairs,
+      ...this.#step,
       writeP99Ms: this.#writes.quantileMs(0.99),
       readP99Ms: this.#readLatencies.quantileMs(0.99),
     });
@@ -75,9 +70,6 @@ export class RecentActivity {
     this.#points.splice(0, this.#points.length - STEPS_MAX);
     this.#writes.clear();
     this.#readLatencies.clear();
-    this.#records = 0;
-    this.#reads = 0;
-    this.#failed = 0;
-    this.#readRepairs = 0;
+    this.#step = { ...NOTHING };
   }
 }

@@ -45,13 +45,8 @@ import { MembershipView } from '../../peers/membership-view.ts';
 import { isMajorityAlive, Peers } from '../../peers/peer-heartbeats.ts';
 import { Placement } from '../../peers/replica-set-cache.ts';
 import { TailService } from '../../replica/tails/tail-service.ts';
-import {
-  checkTimeoutOrder,
-  SERVER_DEFAULTS,
-  SERVER_SETTINGS,
-  type ServerOptions,
-} from '../../settings/server-settings.ts';
-import { checkedOption } from '../../settings/setting.ts';
+import { checkTimeoutOrder, SERVER_SETTINGS, type ServerOptions } from '../../settings/server-settings.ts';
+import { valuesOf } from '../../settings/setting.ts';
 import { createApiServer, type NodeCalls } from '../all-calls.ts';
 import { authorizedHandlers, gatewayHandlers } from '../all-handlers.ts';
 import { checkSection, HTTP_TIMEOUTS, type OptionRule } from '../config/check-node-options.ts';
@@ -109,31 +104,18 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
   ownAccessMode(options);
-  const tokenLeaseMs = checkedOption('tokenLeaseMs', options.tokenLeaseMs, SERVER_SETTINGS.tokenLeaseMs);
-  const suspectAfterMs = checkedOption(
-    'suspectAfterMs',
-    options.suspectAfterMs,
-    SERVER_SETTINGS.suspectAfterMs,
-  );
-  const deadAfterMs = checkedOption('deadAfterMs', options.deadAfterMs, SERVER_SETTINGS.deadAfterMs);
+  const settings = valuesOf(SERVER_SETTINGS, options);
+  const { tokenLeaseMs, suspectAfterMs, deadAfterMs, replicationFactor, tailsMax } = settings;
   checkTimeoutOrder(options);
   const kernel = loadKernel();
   const log = neverThrowing(options.log);
   const nodes = new Map(Object.entries(options.nodes));
   const sites = new OriginGuard(options.http ?? {}, nodes.values());
   const proxies = new TrustedProxies(options.http?.trustedProxies);
-  const layout = {
-    nodes: [...nodes.keys()].sort(),
-    replicationFactor: options.replicationFactor ?? SERVER_DEFAULTS.replicationFactor,
-  };
+  const layout = { nodes: [...nodes.keys()].sort(), replicationFactor };
   const runtime = supervise(systemNetwork.runtime, { log, isStrict: isStrictByEnvironment() });
-  const view = new MembershipView({
-    runtime,
-    self: NO_NODE,
-    nodes,
-    replicationFactor: layout.replicationFactor,
-  });
-  const placement = new Placement(layout.nodes, layout.replicationFactor).follow(view);
+  const view = new MembershipView({ runtime, self: NO_NODE, nodes, replicationFactor });
+  const placement = new Placement(layout.nodes, replicationFactor).follow(view);
   const previous = previousSecrets(options);
   const { accepted, others } = await chooseGatewaySecrets([...nodes.values()], { kernel, secrets, previous });
   const credentials = credentialsOf(kernel, accepted, secrets.meant);
@@ -158,14 +140,8 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const clocks = new Clocks({ runtime, peers, view, log });
   warnOfOtherLayouts(peers, layout, log);
   const clusterNodes = new Nodes<NodeCalls>(peers, placement);
-  const tails = new TailService({
-    runtime,
-    peers,
-    placement,
-    clocks,
-    tailsMax: options.tailsMax ?? SERVER_DEFAULTS.tailsMax,
-  });
-  const viewers = new ViewerConnections({ log, tailsMax: options.tailsMax });
+  const tails = new TailService({ runtime, peers, placement, clocks, tailsMax });
+  const viewers = new ViewerConnections({ log, tailsMax });
   const records = gatewayRecords(clusterNodes, tails);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });

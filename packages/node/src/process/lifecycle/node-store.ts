@@ -79,21 +79,11 @@ export async function openNodeStore(options: NodeOptions, context: StorageContex
 async function storeInFolder(
   dataDir: string,
   options: NodeOptions,
-  {
-    runtime,
-    kernel,
-    secrets: given,
-    previous,
-    peerUrls,
-    seeds,
-    address,
-    log,
-    wait,
-  }: StorageContext & { readonly wait: StartupWait },
+  context: StorageContext & { readonly wait: StartupWait },
 ): Promise<NodeStore> {
+  const { runtime, kernel, peerUrls, seeds, address, log, wait } = context;
   const { id, recover, compression } = options;
-  const readings = { kernel, secrets: given, previous };
-  let secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, readings);
+  let secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, context);
   await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secrets.accepted[0]));
   const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
   const open = ({ hashSecret, sealed, accepted }: ChosenSecrets) =>
@@ -121,7 +111,7 @@ async function storeInFolder(
     });
   let store = await wait.forDirectory(() => open(secrets));
   if (isUnused(store)) {
-    const corrected = await correctGuess(secrets, [...peerUrls, ...seeds], readings).catch(() => undefined);
+    const corrected = await correctGuess(secrets, [...peerUrls, ...seeds], context).catch(() => undefined);
     if (corrected !== undefined) {
       await store.close();
       const place = setAsideUnused(dataDir, id);

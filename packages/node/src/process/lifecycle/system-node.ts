@@ -17,6 +17,7 @@ import { sideFilesIn } from './side-files.ts';
 import { startVerifiedTimesTask } from './verified-times-task.ts';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
+  const openSideFile = sideFilesIn(options.dataDir);
   return startNode(options, {
     threadPool: {
       isFull: () => threadPool.isFull,
@@ -31,10 +32,9 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     matcher: loadMatcher(),
     scanHelper: scanThread,
     openStorage: (context) => openNodeStore(options, context),
-    openSideFile: options.store ? undefined : sideFilesIn(options.dataDir),
-    openHistory: (context) =>
-      new NodeHealingHistory(options.store ? undefined : sideFilesIn(options.dataDir), context),
-    startVerifiedTimesTask: (replica) => startVerifiedTimesTask(replica, sideFilesIn(options.dataDir)),
+    openSideFile,
+    openHistory: (context) => new NodeHealingHistory(openSideFile, context),
+    startVerifiedTimesTask: (replica) => startVerifiedTimesTask(replica, openSideFile),
     createServer: createApiServer,
   });
 }

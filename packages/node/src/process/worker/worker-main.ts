@@ -26,12 +26,6 @@ export type WorkerMethods = typeof methods;
 let running: Awaited<ReturnType<typeof startSystemNode>>;
 const operations = new Map<number, AbortController>();
 
-function signalOf(id: number): AbortSignal {
-  const controller = new AbortController();
-  operations.set(id, controller);
-  return controller.signal;
-}
-
 const methods = {
   async start({ options, hasLog }: { options: NodeOptions; hasLog: boolean }) {
     const log = forwardedLog((line) => host.call('log', line));
@@ -52,7 +46,8 @@ const methods = {
     Reflect.apply(Reflect.get(running.service, name), undefined, args),
   backup({ id, folder }: { id: number; folder: string }) {
     const onProgress = (progress: BackupProgress) => void host.call('backupProgress', { id, progress });
-    return running.storage.disk.backup(folder, { signal: signalOf(id), onProgress });
+    const { signal } = operations.getOrInsert(id, new AbortController());
+    return running.storage.disk.backup(folder, { signal, onProgress });
   },
   /** Ends a backup, or forgets one that has ended. */
   cancel(id: number) {

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { MendlogError, messageOf } from '@mendlog/core';
-import type { BackupOptions } from '@mendlog/storage/backup';
+import type { BackupOptions, BackupProgress } from '@mendlog/storage/backup';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import { type CallerSocket, LOCAL_SOCKET } from '../../api/http/local-connections.ts';
 import { logOf } from '../../common/log.ts';
@@ -21,10 +21,7 @@ let lastId = 0;
 
 export async function startWorkerNode({ log: given, ...options }: NodeOptions): Promise<HostedNode> {
   const log = logOf(given);
-  const backups = new Map<
-    number,
-    (progress: Parameters<HostMethods['backupProgress']>[0]['progress']) => void
-  >();
+  const backups = new Map<number, (progress: BackupProgress) => void>();
   // A file as the entry point would fail with an inherited --input-type.
   const main = `import ${JSON.stringify(new URL('./worker-main.ts', import.meta.url))}`;
   const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(main)}`), {
@@ -89,8 +86,9 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
 
   async function backup(folder: string, { signal, onProgress }: BackupOptions = {}) {
     signal?.throwIfAborted();
-    using operation = cancellable(calls, signal);
-    const { id, cancel } = operation;
+    const id = ++lastId;
+    const cancel = () => void calls.call('cancel', id).catch(() => {});
+    signal?.addEventListener('abort', cancel);
     let failure: { readonly thrown: unknown } | undefined;
     backups.set(id, (progress) => {
       try {
@@ -107,6 +105,8 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
       throw failure === undefined ? thrown : failure.thrown;
     } finally {
       backups.delete(id);
+      signal?.removeEventListener('abort', cancel);
+      cancel();
     }
   }
 
@@ -122,18 +122,6 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
     backup,
     close,
   };
-}
-
-/** An operation in the worker that is cancelled by the signal, and when it is disposed. */
-function cancellable(calls: Calls, signal: AbortSignal | undefined) {
-  const id = ++lastId;
-  const cancel = () => void calls.call('cancel', id).catch(() => {});
-  signal?.addEventListener('abort', cancel);
-  const dispose = () => {
-    signal?.removeEventListener('abort', cancel);
-    cancel();
-  };
-  return { id, cancel, [Symbol.dispose]: dispose };
 }
 
 function serviceOver(

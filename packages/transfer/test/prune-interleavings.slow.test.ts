@@ -13,7 +13,7 @@ import {
   manifestAt,
   nextId,
   numberOf,
-  writeManifest,
+  packManifest,
 } from '../src/backup/manifest.ts';
 import { pruneStore } from '../src/backup/prune-backups.ts';
 import { publishBackup } from '../src/backup/publish-backup.ts';
@@ -44,7 +44,7 @@ async function contents(writer: ChunkWriter, letters: string, last: Manifest | u
 const backup =
   (letters: string): Run =>
   (store) =>
-    publishBackup(store, ({ writer }) => contents(writer, letters, undefined), undefined);
+    publishBackup(store, ({ writer }) => contents(writer, letters, undefined));
 const prune =
   (keep: number): Run =>
   (store) =>
@@ -59,16 +59,12 @@ const earlierBackup =
       stored: await store.list(CHUNKS),
       generation: 0,
       inherited: [],
-      signal: undefined,
     });
-    const last = await manifestAt(store, BACKUPS + lastId, undefined);
+    const last = await manifestAt(store, BACKUPS + lastId);
     const madeAt = new Date().toISOString();
     const id = nextId(lastId, madeAt, 'ffff');
-    await writeManifest(
-      store,
-      { ...(await contents(writer, letters, last)), format: 1, id, madeAt, warnings: [] },
-      undefined,
-    );
+    const manifest = { ...(await contents(writer, letters, last)), format: 1, id, madeAt, warnings: [] };
+    await store.put(BACKUPS + id, await packManifest(manifest));
   };
 
 async function filesAfter(...runs: Run[]): Promise<Files> {
@@ -77,8 +73,7 @@ async function filesAfter(...runs: Run[]): Promise<Files> {
   return files;
 }
 
-const statesIn = async (files: Files) =>
-  (await backupsIn(storeOn(files), undefined)).map(({ state }) => state);
+const statesIn = async (files: Files) => (await backupsIn(storeOn(files))).map(({ state }) => state);
 
 async function expectNewestComplete(files: Files, keep: number, where: string): Promise<void> {
   expect((await statesIn(files)).slice(-keep), where).toEqual(Array(keep).fill('complete'));
@@ -180,7 +175,7 @@ test(`prune: the newest backups stay complete through pauses, kills and wrong cl
         .catch((error) => expect(error, where).toMatchObject({ code: 'OVERLOADED' }));
       await expectNewestComplete(files, keep, where);
     }
-    expect(numberOf((await backupIds(storeOn(files), undefined)).at(-1)), where).toBeGreaterThan(2);
+    expect(numberOf((await backupIds(storeOn(files))).at(-1)), where).toBeGreaterThan(2);
     await expectRecovery(files, where);
   }
 });

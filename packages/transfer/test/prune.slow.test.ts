@@ -16,7 +16,7 @@ import { runMendlog } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { allChunksOf, readManifest, writeManifest } from '../src/backup/manifest.ts';
+import { allChunksOf, BACKUPS, packManifest, readManifest } from '../src/backup/manifest.ts';
 import { backupCluster, listBackups, pruneBackups, restoreCluster, restorePartition } from '../src/index.ts';
 import { DirectoryStore } from '../src/stores/directory-store.ts';
 import { exported, fill, onFlush } from './records.ts';
@@ -33,7 +33,7 @@ async function makeBackups(client: Client, to: string, count: number): Promise<s
 
 const filesIn = (path: string) => readdirSync(path, { recursive: true }).sort();
 const chunkOf = async (from: string, id: string) =>
-  join(from, 'chunks', allChunksOf(await readManifest(new DirectoryStore(from), { id }))[0]?.sha256 ?? '');
+  join(from, 'chunks', allChunksOf(await readManifest(new DirectoryStore(from), id))[0]?.sha256 ?? '');
 
 test('prune: the command deletes only with --yes, and a cluster restored from a pruned backup can back up to the same location', async () => {
   using folder = temporaryFolder();
@@ -95,11 +95,12 @@ test('prune: it counts only complete backups, and deletes nothing if a manifest 
     await expect(pruneBackups({ from, keep: 1 })).rejects.toThrow(cause);
     expect(filesIn(from)).toEqual(before);
   };
-  const manifest = await readManifest(store, { id: oldest });
-  await writeManifest(store, { ...manifest, id: `${newest.replace('4', '5')}-incomplete` }, undefined);
+  const manifest = await readManifest(store, oldest);
+  const id = `${newest.replace('4', '5')}-incomplete`;
+  await store.put(BACKUPS + id, await packManifest({ ...manifest, id }));
   rmSync(await chunkOf(from, '3'));
   const file = join(from, 'backups', oldest);
-  await writeManifest(store, { ...manifest, format: 99 }, undefined);
+  await store.put(BACKUPS + manifest.id, await packManifest({ ...manifest, format: 99 }));
   await expectRefusal('format 99');
   renameSync(file, `${file}.keep`);
   await expectRefusal('may be a manifest');

@@ -207,7 +207,7 @@ test('mirror: archives a serial partition, which can be imported again', async (
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   await pay(client.partition('orders@serial'));
-  const sink = new ArchiveSink(await openStore(folder.path, undefined));
+  const sink = new ArchiveSink(await openStore(folder.path));
   const stop = new AbortController();
   const { write } = ArchiveSink.prototype;
   sink.write = (...given) => write.apply(sink, given).finally(() => stop.abort());

@@ -7,7 +7,7 @@ import { allValues } from '@mendlog/test-support/collect';
 import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { readManifest, writeManifest } from '../src/backup/manifest.ts';
+import { BACKUPS, packManifest, readManifest } from '../src/backup/manifest.ts';
 import {
   backupCluster,
   exportFromCluster,
@@ -34,9 +34,10 @@ async function production(backUp: (client: Client) => Promise<unknown>) {
 describe.each(['this release', 'an earlier release'])('a backup location written by %s', (release) => {
   const backUpTo = (to: string) => async (client: Client) => {
     await backupCluster(client, { to });
-    using store = await openStore(to, undefined);
-    const { founders: _, ...manifest } = await readManifest(store, {});
-    if (release === 'an earlier release') await writeManifest(store, manifest, undefined);
+    using store = await openStore(to);
+    const { founders: _, ...manifest } = await readManifest(store);
+    if (release === 'an earlier release')
+      await store.put(BACKUPS + manifest.id, await packManifest(manifest));
   };
 
   test('refuses another cluster, whether it is empty or has a partition of the same name', async () => {

@@ -58,14 +58,14 @@ const OPTION_NAMES = namesOf<ClusterBackupOptions>({
  */
 export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
   checkNames('backupCluster', options, OPTION_NAMES);
-  const { to, s3, signal } = options;
-  using store = await openStore(to, s3);
-  if ((await store.get('meta.json', signal)) !== undefined)
-    throw new MendlogError('BAD_CONFIG', `${to} holds the data of a node: back up to a directory of its own`);
-  const { manifest, sentBytes } = await publishBackup(
-    store,
-    (attempt) => saveCluster(client, attempt, options),
-    signal,
+  using store = await openStore(options.to, options);
+  if ((await store.get('meta.json')) !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `${options.to} holds the data of a node: back up to a directory of its own`,
+    );
+  const { manifest, sentBytes } = await publishBackup(store, (attempt) =>
+    saveCluster(client, attempt, options),
   );
   return { ...summaryOf(manifest), sentBytes };
 }
@@ -112,15 +112,14 @@ async function saveCluster(
     const source = new PartitionSource(calls, totals.name, { skipsLost });
     sources.push(source);
     const ranges = isInherited ? (previous.get(totals.name)?.ranges ?? []) : [];
-    const onFrames = (frames: readonly Uint8Array[]) =>
-      saveReceiptsOf(store, totals.name, frames, calls.signal);
+    const onFrames = (frames: readonly Uint8Array[]) => saveReceiptsOf(store, totals.name, frames);
     partitions.push(
       await backupPartition(totals, { source, writer, previous: ranges, onFrames, onChunk, onWarning }),
     );
   });
   // Save the import markers again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
-  await backUpReceipts(internal, store, signal);
+  await backUpReceipts(internal, store);
   const keys = await keySources(calls, listed, { skipsLost });
   const consumers = [...cursors, ...imports, ...(await backupIdempotencyKeys(keys, writer))];
   const losses = [...sources, ...keys].filter(({ lostRecords }) => lostRecords > 0);

@@ -5,7 +5,7 @@
  * The time field of the gzip header holds the chunk's generation: the number of the backup that first wrote it. So the
  * name of a chunk that a prune deletes is never used again, even for the same records (see publish-backup.ts).
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { checkFrame, MendlogError, messageOf } from '@mendlog/core';
@@ -25,7 +25,6 @@ interface ChunkWriterOptions {
   readonly generation: number;
   /** The only chunks of earlier generations that may be used. */
   readonly inherited: readonly Chunk[];
-  readonly signal: AbortSignal | undefined;
 }
 
 /** The uncompressed size at which a chunk is closed. */
@@ -38,7 +37,7 @@ const HEADER_BYTES = 10;
 export const CHUNKS = 'chunks/';
 
 export function sha256Of(content: Uint8Array | string): string {
-  return createHash('sha256').update(content).digest('hex');
+  return hash('sha256', content);
 }
 
 /** Writes chunks, except for those that the store has already. */
@@ -46,15 +45,13 @@ export class ChunkWriter {
   sentBytes = 0;
   readonly #store: ObjectStore;
   readonly #stored: Map<string, number>;
-  readonly #signal: AbortSignal | undefined;
   readonly #generation: number;
   readonly #inherited: ReadonlySet<string>;
   readonly #generationsBySize = new Map<number, Set<number>>();
 
-  constructor(store: ObjectStore, { stored, generation, inherited, signal }: ChunkWriterOptions) {
+  constructor(store: ObjectStore, { stored, generation, inherited }: ChunkWriterOptions) {
     this.#store = store;
     this.#stored = stored;
-    this.#signal = signal;
     this.#generation = generation;
     this.#inherited = new Set(inherited.map(({ sha256 }) => sha256));
     for (const { bytes, generation: earlier = 0 } of inherited)
@@ -98,7 +95,7 @@ export class ChunkWriter {
     const packed = await promisify(gzip)(plain, { level: 3, chunkSize: 256 * 1024 });
     const chunk = { ...this.#stamp(packed), bytes: packed.length, records: frames.length };
     if (this.has(chunk)) return chunk;
-    await this.#store.put(CHUNKS + chunk.sha256, packed, this.#signal);
+    await this.#store.put(CHUNKS + chunk.sha256, packed);
     this.#stored.set(CHUNKS + chunk.sha256, chunk.bytes);
     this.sentBytes += chunk.bytes;
     return chunk;
@@ -123,10 +120,9 @@ export class ChunkWriter {
 export async function readGeneration(
   store: ObjectStore,
   { name, bytes }: { readonly name: string; readonly bytes: number },
-  signal: AbortSignal | undefined,
 ): Promise<number | undefined> {
   if (bytes < HEADER_BYTES) return 0;
-  const header = await store.getStart(name, HEADER_BYTES, signal);
+  const header = await store.getStart(name, HEADER_BYTES);
   if (header === undefined) return undefined;
   return header[0] === 0x1f && header[1] === 0x8b ? Buffer.from(header).readUInt32LE(GENERATION_AT) : 0;
 }
@@ -134,14 +130,10 @@ export async function readGeneration(
 /**
  * Reads a chunk, verifies it, and returns its frames. Rejects with BACKUP_INVALID if the chunk is missing or corrupt.
  */
-export async function readChunk(
-  store: ObjectStore,
-  chunk: Chunk,
-  signal: AbortSignal | undefined,
-): Promise<Uint8Array[]> {
+export async function readChunk(store: ObjectStore, chunk: Chunk): Promise<Uint8Array[]> {
   const name = CHUNKS + chunk.sha256;
   const invalid = (why: string) => new MendlogError('BACKUP_INVALID', `${name} in ${store.location} ${why}`);
-  const packed = await store.get(name, signal);
+  const packed = await store.get(name);
   if (packed === undefined) throw invalid('is missing');
   if (sha256Of(packed) !== chunk.sha256)
     throw invalid('is corrupt; delete it, and the next backup writes it again');

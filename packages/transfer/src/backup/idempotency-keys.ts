@@ -95,9 +95,9 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
   const partitions = new Map(manifest.partitions.map((partition) => [partition.name, partition]));
   const receipts = new Map<string, Promise<ErasedRecords>>();
   const erasedIn = (partition: string): Promise<ErasedRecords> =>
-    receipts.getOrInsertComputed(partition, () => ErasedRecords.read(store, partition, calls.signal));
+    receipts.getOrInsertComputed(partition, () => ErasedRecords.read(store, partition));
   for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys)) {
-    const keys = (await readChunk(store, chunk, calls.signal)).flatMap(keysIn);
+    const keys = (await readChunk(store, chunk)).flatMap(keysIn);
     await forEachConcurrently(keys, PARALLEL_KEYS, async ([name, saved]) => {
       const state = await restoredState(saved, partitions.get(saved.partition), {
         ...parts,

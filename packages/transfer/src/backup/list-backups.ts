@@ -36,21 +36,17 @@ const OPTION_NAMES = namesOf<BackupListOptions>({ from: true, s3: true, signal: 
  */
 export async function listBackups(options: BackupListOptions): Promise<ListedBackup[]> {
   checkNames('listBackups', options, OPTION_NAMES);
-  const { from, s3, signal } = options;
-  using store = await openStore(from, s3);
-  return await backupsIn(store, signal);
+  using store = await openStore(options.from, options);
+  return await backupsIn(store);
 }
 
-export async function backupsIn(
-  store: ObjectStore,
-  signal: AbortSignal | undefined,
-): Promise<ListedBackup[]> {
-  const ids = await backupIds(store, signal);
-  const stored = await store.list(CHUNKS, signal);
+export async function backupsIn(store: ObjectStore): Promise<ListedBackup[]> {
+  const ids = await backupIds(store);
+  const stored = await store.list(CHUNKS);
   const listed: ListedBackup[] = [];
   for (const id of ids) {
     try {
-      const manifest = await manifestAt(store, BACKUPS + id, signal);
+      const manifest = await manifestAt(store, BACKUPS + id);
       if (manifest !== undefined) listed.push({ ...summaryOf(manifest), state: stateOf(manifest, stored) });
     } catch (thrown) {
       if (!(thrown instanceof MendlogError) || thrown.retryable) throw thrown;

@@ -106,21 +106,17 @@ export const CLAIMS = 'claims/';
 const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}(-incomplete)?$/;
 
 /** The IDs of the backups, oldest first. */
-export async function backupIds(store: ObjectStore, signal: AbortSignal | undefined): Promise<string[]> {
-  const ids = await idsIn(store, BACKUPS, signal);
+export async function backupIds(store: ObjectStore): Promise<string[]> {
+  const ids = await idsIn(store, BACKUPS);
   if (new Set(ids.map(numberOf)).size === ids.length) return ids;
   // Among backups with the same number, which ran at the same time, sort those with a claim last: only they are sure to
   // have been seen by a prune.
-  const claimed = new Set(await idsIn(store, CLAIMS, signal));
+  const claimed = new Set(await idsIn(store, CLAIMS));
   return ids.sort((a, b) => numberOf(a) - numberOf(b) || Number(claimed.has(a)) - Number(claimed.has(b)));
 }
 
-export async function idsIn(
-  store: ObjectStore,
-  folder: string,
-  signal: AbortSignal | undefined,
-): Promise<string[]> {
-  const names = [...(await store.list(folder, signal)).keys()];
+export async function idsIn(store: ObjectStore, folder: string): Promise<string[]> {
+  const names = [...(await store.list(folder)).keys()];
   return names
     .map((name) => name.slice(folder.length))
     .filter(isBackupId)
@@ -142,17 +138,7 @@ export function nextId(lastId: string | undefined, madeAt: string, suffix: strin
   return `${number}-${madeAt.replace(/[-:]|\.\d+/g, '')}-${suffix}`;
 }
 
-/** Writes a manifest, and resolves to the bytes written. Rejects with TOO_LARGE if it is too large to be read back. */
-export async function writeManifest(
-  store: ObjectStore,
-  manifest: Manifest,
-  signal: AbortSignal | undefined,
-): Promise<number> {
-  const packed = await packManifest(manifest);
-  await store.put(BACKUPS + manifest.id, packed, signal);
-  return packed.length;
-}
-
+/** Rejects with TOO_LARGE if the manifest is too large to be read back. */
 export async function packManifest(manifest: Manifest): Promise<Uint8Array> {
   const text = JSON.stringify(manifest);
   if (Buffer.byteLength(text) > OBJECT_BYTES_MAX - 100)
@@ -164,11 +150,8 @@ export async function packManifest(manifest: Manifest): Promise<Uint8Array> {
  * Reads the manifest of the given backup, or of the latest complete one. Rejects with BACKUP_INVALID, or FORMAT_UNKNOWN
  * for a newer format.
  */
-export async function readManifest(
-  store: ObjectStore,
-  { id: given, signal }: Pick<ClusterBackupLocation, 'id' | 'signal'>,
-): Promise<Manifest> {
-  const ids = await backupIds(store, signal);
+export async function readManifest(store: ObjectStore, given?: string): Promise<Manifest> {
+  const ids = await backupIds(store);
   const id =
     given === undefined
       ? ids.findLast((one) => !one.endsWith(INCOMPLETE))
@@ -178,8 +161,7 @@ export async function readManifest(
       'BACKUP_INVALID',
       `the backup ${given} lacks records: to use it anyway, give its full ID ${id}`,
     );
-  const manifest =
-    id !== undefined && ids.includes(id) ? await manifestAt(store, BACKUPS + id, signal) : undefined;
+  const manifest = id !== undefined && ids.includes(id) ? await manifestAt(store, BACKUPS + id) : undefined;
   if (manifest === undefined) {
     const what = id === undefined || ids.length === 0 ? 'no complete backup of a cluster' : `no backup ${id}`;
     const latest = ids.length === 0 ? '' : `; its latest is ${ids.at(-1)}`;
@@ -195,12 +177,8 @@ export async function readManifest(
 /**
  * Reads and verifies the manifest in a file, or resolves to undefined if it is missing. Rejects like `readManifest`.
  */
-export async function manifestAt(
-  store: ObjectStore,
-  name: string,
-  signal: AbortSignal | undefined,
-): Promise<Manifest | undefined> {
-  const packed = await store.get(name, signal);
+export async function manifestAt(store: ObjectStore, name: string): Promise<Manifest | undefined> {
+  const packed = await store.get(name);
   if (packed === undefined) return undefined;
   const plain = await promisify(gunzip)(packed, { maxOutputLength: OBJECT_BYTES_MAX }).catch(() => '');
   const [text = '', checksum] = plain.toString().split('\n');

@@ -52,10 +52,9 @@ export class PartitionLoader {
 
   /** Rejects with BACKUP_INVALID if any of the chunks is missing or has the wrong size. */
   async expectChunks(chunks: readonly Chunk[]): Promise<void> {
-    const stored = await this.#store.list(CHUNKS, this.#calls.signal);
+    const stored = await this.#store.list(CHUNKS);
     for (const chunk of chunks)
-      if (stored.get(CHUNKS + chunk.sha256) !== chunk.bytes)
-        await readChunk(this.#store, chunk, this.#calls.signal);
+      if (stored.get(CHUNKS + chunk.sha256) !== chunk.bytes) await readChunk(this.#store, chunk);
   }
 
   /** Rejects with BAD_CONFIG if retention would delete any of the records at once. Reads no more than it has to. */
@@ -79,8 +78,7 @@ export class PartitionLoader {
       const needsAll =
         own?.maxBytes !== undefined || sumOf('records') > (own?.maxRecords ?? Number.POSITIVE_INFINITY);
       for (const chunk of chunks) {
-        if (expired.add(await readChunk(this.#store, chunk, this.#calls.signal)))
-          throw undecided(name, expired);
+        if (expired.add(await readChunk(this.#store, chunk))) throw undecided(name, expired);
         if (expired.isAgeKnown && !needsAll) break;
       }
     }
@@ -145,7 +143,7 @@ export class PartitionLoader {
     if (latest.size === 0) return [...frames];
     // Such writes have the highest counters, so they are in the last range or after it.
     for (const chunk of [...(backedUp.ranges.at(-1)?.chunks ?? []), ...backedUp.rewritten])
-      for (const { key, version } of (await readChunk(this.#store, chunk, this.#calls.signal)).map(readFrame))
+      for (const { key, version } of (await readChunk(this.#store, chunk)).map(readFrame))
         if (key !== undefined && compareVersions(version, latest.get(key) ?? version) > 0)
           latest.set(key, version);
     return frames.filter((frame) => {

@@ -50,7 +50,7 @@ export async function pruneBackups(options: PruneOptions): Promise<PruneSummary>
   checkNames('pruneBackups', options, OPTION_NAMES);
   if (!Number.isInteger(options.keep) || options.keep < 1)
     throw new TypeError(`keep must be an integer of at least 1, not ${options.keep}`);
-  using store = await openStore(options.from, options.s3);
+  using store = await openStore(options.from, options);
   return await pruneStore(store, options);
 }
 
@@ -58,7 +58,6 @@ export async function pruneStore(
   store: ObjectStore,
   options: Omit<PruneOptions, 'from'>,
 ): Promise<PruneSummary> {
-  const { signal } = options;
   const plan = await verifiedPlan(store, options).catch((cause: unknown) => {
     if (!(cause instanceof MendlogError)) throw cause;
     throw new MendlogError(cause.code, `nothing was pruned: ${cause.message}`, { cause });
@@ -69,10 +68,10 @@ export async function pruneStore(
   for (const id of [...plan.abandoned, ...plan.deleted]) {
     // Delete the claim first. A backup that ends meanwhile then either loses its manifest too, or notices that its
     // claim is gone.
-    await store.delete(CLAIMS + id, signal);
-    await store.delete(BACKUPS + id, signal);
+    await store.delete(CLAIMS + id);
+    await store.delete(BACKUPS + id);
   }
-  await forEachConcurrently(plan.chunks, PARALLEL_DELETES, ({ name }) => store.delete(name, signal));
+  await forEachConcurrently(plan.chunks, PARALLEL_DELETES, ({ name }) => store.delete(name));
   for (const folder of [CHUNKS, CLAIMS, BACKUPS])
     await store.deletePartial?.(folder, BACKUPS + plan.newest.id);
   return summary;
@@ -80,14 +79,14 @@ export async function pruneStore(
 
 async function verifiedPlan(store: ObjectStore, options: Omit<PruneOptions, 'from'>): Promise<PrunePlan> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const plan = await planPrune(store, options);
+    const plan = await planPrune(store, options.keep);
     if (plan === undefined) continue;
     try {
       await verifyChunks(store, plan.newest, options);
       return plan;
     } catch (thrown) {
       // Plan again if another prune has deleted the backup being verified, in favour of a later one.
-      if ((await backupIds(store, options.signal)).includes(plan.newest.id)) throw thrown;
+      if ((await backupIds(store)).includes(plan.newest.id)) throw thrown;
     }
   }
   throw new MendlogError('OVERLOADED', `the backups in ${store.location} keep changing: try again`);

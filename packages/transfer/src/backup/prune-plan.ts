@@ -16,11 +16,6 @@ import {
   numberOf,
 } from './manifest.ts';
 
-interface PlanOptions {
-  readonly keep: number;
-  readonly signal?: AbortSignal | undefined;
-}
-
 interface StoredChunk {
   readonly name: string;
   readonly bytes: number;
@@ -45,16 +40,13 @@ const PARALLEL_READS = 16;
  * Plans a prune, without changing anything. Resolves to undefined if a backup ended or was deleted while the manifests
  * were being read.
  */
-export async function planPrune(
-  store: ObjectStore,
-  { keep, signal }: PlanOptions,
-): Promise<PrunePlan | undefined> {
-  await expectKnownNames(store, signal);
-  const ids = await backupIds(store, signal);
-  const claims = await idsIn(store, CLAIMS, signal);
+export async function planPrune(store: ObjectStore, keep: number): Promise<PrunePlan | undefined> {
+  await expectKnownNames(store);
+  const ids = await backupIds(store);
+  const claims = await idsIn(store, CLAIMS);
   // A claim may have become a manifest, and been pruned, between the two listings.
-  if (String(await backupIds(store, signal)) !== String(ids)) return undefined;
-  const stored = await store.list(CHUNKS, signal);
+  if (String(await backupIds(store)) !== String(ids)) return undefined;
+  const stored = await store.list(CHUNKS);
   const unused = new Map([...stored].filter(([name]) => CHUNK_NAME.test(name)));
   const keepChunks = (manifest: Manifest): void => {
     for (const { sha256 } of allChunksOf(manifest)) unused.delete(CHUNKS + sha256);
@@ -65,7 +57,7 @@ export async function planPrune(
   let [complete, oldestNumber] = [0, 0];
   const isKept = (id: string): boolean => numberOf(id) >= oldestNumber;
   for (const id of ids.toReversed()) {
-    const manifest = await readable(store, BACKUPS + id, signal);
+    const manifest = await readable(store, BACKUPS + id);
     for (const { name } of manifest?.partitions ?? []) isSaved.set(name, isSaved.get(name) ?? isKept(id));
     if (!isKept(id)) continue;
     if (manifest === undefined) return undefined;
@@ -78,7 +70,7 @@ export async function planPrune(
   const ended = new Set(ids);
   const unfinished = claims.filter((id) => !ended.has(id));
   for (const id of unfinished.filter(isKept)) {
-    const claim = await readable(store, CLAIMS + id, signal);
+    const claim = await readable(store, CLAIMS + id);
     if (claim === undefined) return undefined;
     keepChunks(claim);
   }
@@ -86,7 +78,7 @@ export async function planPrune(
   const kept = ids.filter(isKept);
   const chunks: StoredChunk[] = [];
   await forEachConcurrently([...unused], PARALLEL_READS, async ([name, bytes]) => {
-    const generation = await readGeneration(store, { name, bytes }, signal);
+    const generation = await readGeneration(store, { name, bytes });
     if (generation !== undefined && generation <= numberOf(ids.at(-1))) chunks.push({ name, bytes });
   });
   const isOld = (id: string): boolean => !isKept(id);
@@ -105,8 +97,8 @@ export async function planPrune(
  * Rejects with BACKUP_INVALID if a file looks like a manifest but is not named by a backup ID. It may have been
  * renamed, or written by a later release, and a prune must not delete its chunks.
  */
-async function expectKnownNames(store: ObjectStore, signal: AbortSignal | undefined): Promise<void> {
-  for (const name of (await store.list(BACKUPS, signal)).keys())
+async function expectKnownNames(store: ObjectStore): Promise<void> {
+  for (const name of (await store.list(BACKUPS)).keys())
     if (!isForeignFile(name) && /\d{6}-/.test(name) && !isBackupId(name.slice(BACKUPS.length)))
       throw new MendlogError(
         'BACKUP_INVALID',
@@ -114,12 +106,8 @@ async function expectKnownNames(store: ObjectStore, signal: AbortSignal | undefi
       );
 }
 
-function readable(
-  store: ObjectStore,
-  name: string,
-  signal: AbortSignal | undefined,
-): Promise<Manifest | undefined> {
-  return manifestAt(store, name, signal).catch((cause: unknown) => {
+function readable(store: ObjectStore, name: string): Promise<Manifest | undefined> {
+  return manifestAt(store, name).catch((cause: unknown) => {
     if (!(cause instanceof MendlogError) || cause.code !== 'BACKUP_INVALID') throw cause;
     const copy = name.startsWith(BACKUPS) ? `replace it with its copy in ${CLAIMS}, or ` : '';
     throw new MendlogError(cause.code, `${cause.message}: ${copy}delete it to give up that backup`, {

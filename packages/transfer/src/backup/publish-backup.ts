@@ -25,7 +25,6 @@ import {
   numberOf,
   packManifest,
   readManifest,
-  writeManifest,
 } from './manifest.ts';
 
 export interface BackupAttempt {
@@ -52,36 +51,35 @@ const ATTEMPTS_MAX = 5;
 export async function publishBackup(
   store: ObjectStore,
   save: (attempt: BackupAttempt) => Promise<BackupContents>,
-  signal: AbortSignal | undefined,
 ): Promise<{ readonly manifest: Manifest; readonly sentBytes: number }> {
   let sentBytes = 0;
   // Ignore a failed delete: a backup may lack that permission, and later prunes remove these files too.
-  const discard = (name: string): Promise<void> => store.delete(name, signal).catch(() => undefined);
+  const discard = (name: string): Promise<void> => store.delete(name).catch(() => undefined);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const madeAt = new Date().toISOString();
-    const ids = await backupIds(store, signal);
+    const ids = await backupIds(store);
     const lastId = ids.at(-1);
     const warnings: string[] = [];
-    const last = await previousManifest(store, ids, { warnings, signal });
+    const last = await previousManifest(store, ids, warnings);
     const isInherited = last !== undefined && last.id === lastId;
     const writer = new ChunkWriter(store, {
-      stored: await store.list(CHUNKS, signal),
+      stored: await store.list(CHUNKS),
       generation: numberOf(lastId) + 1,
       inherited: isInherited ? allChunksOf(last) : [],
-      signal,
     });
     const { isIncomplete, ...contents } = await save({ store, writer, last, isInherited, warnings });
     const id = nextId(lastId, madeAt, randomBytes(2).toString('hex')) + (isIncomplete ? INCOMPLETE : '');
     const manifest = { ...contents, format: FORMAT, id, madeAt, warnings };
-    const claim = await packManifest(manifest);
-    await store.put(CLAIMS + id, claim, signal);
-    sentBytes += writer.sentBytes + claim.length;
-    if (numberOf((await backupIds(store, signal)).at(-1)) !== numberOf(lastId)) {
+    const packed = await packManifest(manifest);
+    await store.put(CLAIMS + id, packed);
+    sentBytes += writer.sentBytes + packed.length;
+    if (numberOf((await backupIds(store)).at(-1)) !== numberOf(lastId)) {
       await discard(CLAIMS + id);
       continue;
     }
-    sentBytes += await writeManifest(store, manifest, signal);
-    if ((await store.getStart(CLAIMS + id, 1, signal)) !== undefined) return { manifest, sentBytes };
+    await store.put(BACKUPS + id, packed);
+    sentBytes += packed.length;
+    if ((await store.getStart(CLAIMS + id, 1)) !== undefined) return { manifest, sentBytes };
     // This process was paused for so long that its backup has been pruned already.
     await discard(BACKUPS + id);
   }
@@ -95,11 +93,11 @@ export async function publishBackup(
 async function previousManifest(
   store: ObjectStore,
   ids: readonly string[],
-  { warnings, signal }: { readonly warnings: string[]; readonly signal: AbortSignal | undefined },
+  warnings: string[],
 ): Promise<Manifest | undefined> {
   for (const id of ids.toReversed()) {
     try {
-      return await readManifest(store, { id, signal });
+      return await readManifest(store, id);
     } catch (thrown) {
       if (!(thrown instanceof MendlogError) || thrown.code !== 'BACKUP_INVALID') throw thrown;
       warnings.push(`the previous backup was not used: ${thrown.message}`);

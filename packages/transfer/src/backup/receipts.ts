@@ -53,9 +53,8 @@ const OPTION_NAMES = namesOf<ReceiptLocation>({ backups: true, s3: true, signal:
  */
 export async function saveReceipt(receipt: EraseReceipt, options: ReceiptLocation): Promise<void> {
   checkNames('saveReceipt', options, OPTION_NAMES);
-  const { backups, s3, signal } = options;
-  using store = await openStore(backups, s3);
-  await putReceipt(store, receipt, signal);
+  using store = await openStore(options.backups, options);
+  await putReceipt(store, receipt);
 }
 
 /**
@@ -66,10 +65,10 @@ export function savedReceipts(options: ReceiptLocation): (partition: string) => 
   checkNames('savedReceipts', options, OPTION_NAMES);
   const { backups, s3, signal } = options;
   return async function* (partition) {
-    using store = await openStore(backups, s3);
-    if ((await backupIds(store, signal)).length === 0 && (await store.list(RECEIPTS, signal)).size === 0)
+    using store = await openStore(backups, { s3, signal });
+    if ((await backupIds(store)).length === 0 && (await store.list(RECEIPTS)).size === 0)
       throw new MendlogError('NOT_FOUND', `${store.location} has no backups of a cluster, and no receipts`);
-    for await (const { records } of receiptsIn(store, folderOf(partition), signal)) yield* records;
+    for await (const { records } of receiptsIn(store, folderOf(partition))) yield* records;
   };
 }
 
@@ -83,11 +82,11 @@ export async function reapplyReceipts(
   options: ReceiptLocation,
 ): Promise<{ erased: number; isComplete: boolean }> {
   checkNames('reapplyReceipts', options, OPTION_NAMES);
-  const { backups, s3, signal } = options;
-  using store = await openStore(backups, s3);
+  using store = await openStore(options.backups, options);
+  const { signal } = options;
   let [receipts, erased, isComplete] = [0, 0, true];
   let conflict: unknown;
-  for await (const { partition, records } of receiptsIn(store, RECEIPTS, signal)) {
+  for await (const { partition, records } of receiptsIn(store, RECEIPTS)) {
     receipts++;
     if ((await client.partition(partition).details({ signal })) === undefined) continue;
     const versions = records.map(({ version }) => version);
@@ -113,32 +112,27 @@ export async function saveReceiptsOf(
   store: ObjectStore,
   partition: string,
   frames: readonly Uint8Array[],
-  signal: AbortSignal | undefined,
 ): Promise<void> {
   const records = frames.filter((frame) => frameIsEraser(frame)).map((frame) => victimOf(decodeFrame(frame)));
   while (records.length > 0)
-    await putReceipt(store, { partition, records: records.splice(0, LIMITS.erasedVersionsMax) }, signal);
+    await putReceipt(store, { partition, records: records.splice(0, LIMITS.erasedVersionsMax) });
 }
 
 /** Copies the receipts that the cluster keeps to its backups. `internal` reads the consumers' partition. */
-export async function backUpReceipts(
-  internal: PartitionSource,
-  store: ObjectStore,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const saved = await store.list(RECEIPTS, signal);
+export async function backUpReceipts(internal: PartitionSource, store: ObjectStore): Promise<void> {
+  const saved = await store.list(RECEIPTS);
   for await (const frames of internal.keys({ prefix: RECEIPT_PREFIX }))
     for (const { key = '', value } of frames.map(readFrame)) {
       const [, partition = '', checksum] = key.split('/');
       const name = folderOf(partition) + checksum;
-      if (!saved.has(name)) await store.put(name, value, signal);
+      if (!saved.has(name)) await store.put(name, value);
     }
 }
 
 /** Copies all saved receipts into the cluster, so that they apply to later imports too. */
 export async function restoreReceipts({ client, calls, store }: RestoreParts): Promise<void> {
   const internal = client.partition(CONSUMERS_PARTITION, { codec: bytesCodec });
-  for await (const receipt of receiptsIn(store, RECEIPTS, calls.signal)) {
+  for await (const receipt of receiptsIn(store, RECEIPTS)) {
     const content = contentOf(receipt);
     const key = `${RECEIPT_PREFIX}${receipt.partition}/${sha256Of(content)}`;
     await calls.retried(() => internal.put(key, content, { consistency: 'QUORUM' }));
@@ -153,13 +147,9 @@ export class ErasedRecords {
   readonly #versions = new Map<string, string>();
 
   /** Reads the partition's receipts. Rejects with BACKUP_INVALID if one is corrupt or from a later release. */
-  static async read(
-    store: ObjectStore,
-    partition: string,
-    signal: AbortSignal | undefined,
-  ): Promise<ErasedRecords> {
+  static async read(store: ObjectStore, partition: string): Promise<ErasedRecords> {
     const erased = new ErasedRecords();
-    for await (const { records } of receiptsIn(store, folderOf(partition), signal))
+    for await (const { records } of receiptsIn(store, folderOf(partition)))
       for (const { appendKey, version } of records) erased.#versions.set(appendKey, version);
     return erased;
   }
@@ -224,26 +214,18 @@ function contentOf({ partition, records }: EraseReceipt): Buffer {
   return Buffer.from(JSON.stringify({ format: FORMAT, partition, records }));
 }
 
-async function putReceipt(
-  store: ObjectStore,
-  receipt: EraseReceipt,
-  signal: AbortSignal | undefined,
-): Promise<void> {
+async function putReceipt(store: ObjectStore, receipt: EraseReceipt): Promise<void> {
   const content = contentOf(receipt);
-  await store.put(folderOf(receipt.partition) + sha256Of(content), content, signal);
+  await store.put(folderOf(receipt.partition) + sha256Of(content), content);
 }
 
 /** Yields the intact receipts in a folder. Then throws BACKUP_INVALID if there was any other. */
-async function* receiptsIn(
-  store: ObjectStore,
-  folder: string,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<EraseReceipt> {
+async function* receiptsIn(store: ObjectStore, folder: string): AsyncGenerator<EraseReceipt> {
   let corrupt: string | undefined;
-  for (const name of (await store.list(folder, signal)).keys()) {
+  for (const name of (await store.list(folder)).keys()) {
     const checksum = RECEIPT_NAME.exec(name)?.[1];
     if (checksum === undefined) continue;
-    const content = await store.get(name, signal);
+    const content = await store.get(name);
     const receipt =
       content && sha256Of(content) === checksum ? JSON.parse(Buffer.from(content).toString()) : undefined;
     if (receipt?.format === FORMAT) yield receipt;

@@ -13,7 +13,6 @@ import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog
 import { type PartitionOptions, restoresTokens } from '@mendlog/core/cluster';
 import { ClusterCalls } from '../cluster/cluster-calls.ts';
 import { PartitionSource } from '../cluster/partition-source.ts';
-import type { ObjectStore } from '../stores/object-store.ts';
 import { openStore } from '../stores/open-store.ts';
 import { allPartitions } from './backup-cluster.ts';
 import { readChunk } from './chunks.ts';
@@ -24,15 +23,14 @@ import {
   type BackupSummary,
   type ClusterBackupLocation,
   chunksOf,
-  type Manifest,
   readManifest,
   summaryOf,
 } from './manifest.ts';
-import { fittedOptions, PartitionLoader } from './partition-loader.ts';
+import { fittedOptions, PartitionLoader, type RestoreParts } from './partition-loader.ts';
 import { ErasedRecords, restoreReceipts } from './receipts.ts';
 import { restoreConsumers } from './restore-consumers.ts';
 import { RestoreMarkers } from './restore-markers.ts';
-import { RestoredRules } from './retention-rules.ts';
+import { expectNoRuleFor, restoreRules, rulesOf } from './retention-rules.ts';
 
 export interface ClusterRestoreOptions extends ClusterBackupLocation {
   /**
@@ -45,7 +43,6 @@ export interface ClusterRestoreOptions extends ClusterBackupLocation {
 }
 
 const PARALLEL_PARTITIONS = 3;
-const QUORUM = { consistency: 'QUORUM' } as const;
 
 const OPTION_NAMES = namesOf<ClusterRestoreOptions>({
   from: true,
@@ -64,141 +61,118 @@ const OPTION_NAMES = namesOf<ClusterRestoreOptions>({
  */
 export async function restoreCluster(client: Client, options: ClusterRestoreOptions): Promise<BackupSummary> {
   checkNames('restoreCluster', options, OPTION_NAMES);
-  using store = await openStore(options.from, options.s3);
-  const manifest = await readManifest(store, options);
-  return await new Restore(client, { store, manifest }, options).run();
+  using store = await openStore(options.from, options);
+  const manifest = await readManifest(store, options.id);
+  const calls = new ClusterCalls(client, options.signal);
+  const parts = { client, calls, store };
+  const loader = new PartitionLoader(parts);
+  const markers = new RestoreMarkers(client, calls);
+  const { rules = [] } = manifest;
+  const { retention, onProgress } = options;
+  const setsRules = retention === undefined || retention;
+  const summary = summaryOf(manifest);
+
+  await calls.expectSecret();
+  await loader.expectChunks(allChunksOf(manifest));
+  const unfinished = await markers.unfinished();
+  const isResumed = unfinished === manifest.id;
+  if (!isResumed) {
+    await expectEmpty(parts, unfinished);
+    await forEachConcurrently(manifest.partitions, PARALLEL_PARTITIONS, (one) => expectUnused(calls, one));
+  }
+  const isLoaded = isResumed && (await markers.isLoaded(manifest.id));
+  const existingRules = await rulesOf(calls);
+  // An earlier attempt that has loaded all records may have set the backup's own rules.
+  if (!(isLoaded && setsRules)) expectNoRuleFor(manifest, existingRules);
+  const tokens = restoresTokens(manifest.tokens.length, options.tokens) ? manifest.tokens : [];
+  if (retention === undefined) await loader.expectNoneExpired(manifest.partitions, rules);
+
+  if (!isResumed) await markers.begin(manifest.id);
+  await restoreReceipts(parts);
+  const warnings = [...summary.warnings];
+  const fitting = { ...(await calls.clusterSize()), retention, warnings };
+  let records = 0;
+  const onLoaded = (more: number): void => {
+    records += more;
+    onProgress?.({ records, recordsInAll: summary.records });
+  };
+  await forEachConcurrently(manifest.partitions, PARALLEL_PARTITIONS, (one) =>
+    restoreOne(one, fittedOptions(one, fitting), { ...parts, loader, isLoaded, warnings, onLoaded }),
+  );
+  await restoreIdempotencyKeys(manifest, parts);
+  warnings.push(...(await restoreConsumers(manifest, parts)));
+  for (const token of tokens)
+    await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
+  if (manifest.partitions.length === 0 && summary.warnings.length === 0)
+    warnings.push('the backup has no partitions');
+  await markers.setLoaded(manifest.id);
+  if (setsRules) await restoreRules(rules, parts);
+  else warnings.push(...rules.map((rule) => `the retention rule ${JSON.stringify(rule)} was not restored`));
+  await markers.end(manifest);
+  return { ...summary, warnings };
 }
 
-class Restore {
-  readonly #client: Client;
-  readonly #calls: ClusterCalls;
-  readonly #store: ObjectStore;
-  readonly #options: ClusterRestoreOptions;
-  readonly #warnings: string[] = [];
-  readonly #manifest: Manifest;
-  readonly #loader: PartitionLoader;
-  readonly #rules: RestoredRules;
+async function expectEmpty({ client, calls }: RestoreParts, unfinished: string | undefined): Promise<void> {
+  const [first] = await calls.retried(() => allPartitions(client, calls));
+  if (first === undefined) return;
+  const remedy =
+    unfinished === undefined
+      ? 'restore into an empty one'
+      : `finish the restore of the backup ${unfinished}, with --backup ${unfinished} (id)`;
+  throw new MendlogError(
+    'PARTITION_EXISTS',
+    `the cluster has data, such as the partition ${first.name}: ${remedy}`,
+  );
+}
+
+/**
+ * Rejects with PARTITION_EXISTS if the cluster has already used counters that the restored records need. Even a
+ * dropped partition keeps its trim watermark, which would hide them.
+ */
+async function expectUnused(calls: ClusterCalls, { name, trimmedTo }: BackedUpPartition): Promise<void> {
+  const current = await new PartitionSource(calls, name).describe();
+  if (Math.max(current.head, current.trimmedTo) > trimmedTo) throw usedBefore(name);
+}
+
+interface Attempt extends RestoreParts {
+  readonly loader: PartitionLoader;
   /** Whether an earlier attempt has loaded all records. */
-  #isLoaded = false;
+  readonly isLoaded: boolean;
+  readonly warnings: string[];
+  readonly onLoaded: (records: number) => void;
+}
 
-  constructor(
-    client: Client,
-    { store, manifest }: { store: ObjectStore; manifest: Manifest },
-    options: ClusterRestoreOptions,
-  ) {
-    this.#client = client;
-    this.#calls = new ClusterCalls(client, options.signal);
-    this.#store = store;
-    this.#options = options;
-    this.#manifest = manifest;
-    const parts = { client, calls: this.#calls, store };
-    this.#loader = new PartitionLoader(parts);
-    this.#rules = new RestoredRules(manifest, parts, options);
-  }
-
-  async run(): Promise<BackupSummary> {
-    const manifest = this.#manifest;
-    const calls = this.#calls;
-    const summary = summaryOf(manifest);
-    const markers = new RestoreMarkers(this.#client, calls);
-    await calls.expectSecret();
-    await this.#loader.expectChunks(allChunksOf(manifest));
-    const unfinished = await markers.unfinished();
-    if (unfinished !== manifest.id) {
-      await this.#expectEmpty(unfinished);
-      await forEachConcurrently(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
-        this.#expectUnused(partition),
-      );
+async function restoreOne(
+  backedUp: BackedUpPartition,
+  options: PartitionOptions | undefined,
+  { calls, store, loader, isLoaded, warnings, onLoaded }: Attempt,
+): Promise<void> {
+  const { name: partition, trimmedTo } = backedUp;
+  const { replicationFactor, ...settings } = options ?? {};
+  // Set `waitFor` from the start, so that no purge removes a tombstone before its consumer is restored.
+  if (options !== undefined) await loader.create(partition, { replicationFactor, waitFor: settings.waitFor });
+  await loader.trim(backedUp);
+  // An earlier attempt may have turned retention on, which has then trimmed what this one would load.
+  const { options: current } = await calls.call(partition, (call) =>
+    call.transfer.describe.query({ partition, consistency: 'QUORUM' }),
+  );
+  const erased = await ErasedRecords.read(store, partition);
+  for (const chunk of chunksOf(backedUp)) {
+    if (current?.retention === undefined) {
+      const frames = erased.replaceIn(await readChunk(store, chunk));
+      if (!isLoaded && (await loader.load(backedUp, chunk, frames)).trimmedTo > trimmedTo)
+        throw usedBefore(partition);
+    } else if (!erased.isEmpty) {
+      // The chunk is not loaded again, but the warnings depend on its erased records.
+      erased.replaceIn(await readChunk(store, chunk));
     }
-    this.#isLoaded = unfinished === manifest.id && (await markers.isLoaded(manifest.id));
-    await this.#rules.expectTarget({ mayBeSet: this.#isLoaded });
-    const tokens = restoresTokens(manifest.tokens.length, this.#options.tokens) ? manifest.tokens : [];
-    if (this.#options.retention === undefined)
-      await this.#loader.expectNoneExpired(manifest.partitions, manifest.rules ?? []);
-    if (unfinished !== manifest.id) await markers.begin(manifest.id);
-    const parts = { client: this.#client, calls, store: this.#store };
-    await restoreReceipts(parts);
-
-    const fitting = {
-      ...(await this.#calls.clusterSize()),
-      retention: this.#options.retention,
-      warnings: this.#warnings,
-    };
-    let records = 0;
-    await forEachConcurrently(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
-      this.#restore(partition, fittedOptions(partition, fitting), (more) => {
-        records += more;
-        this.#options.onProgress?.({ records, recordsInAll: summary.records });
-      }),
+    onLoaded(chunk.records);
+  }
+  warnings.push(...erased.warningsFor(partition));
+  if (options !== undefined)
+    await calls.call(partition, (call) =>
+      call.partitions.configure.mutate({ partitionId: partition, ...settings }),
     );
-    await restoreIdempotencyKeys(manifest, parts);
-    this.#warnings.push(...(await restoreConsumers(manifest, parts)));
-    for (const token of tokens)
-      await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
-    if (manifest.partitions.length === 0 && summary.warnings.length === 0)
-      this.#warnings.push('the backup has no partitions');
-    await markers.setLoaded(manifest.id);
-    this.#warnings.push(...(await this.#rules.set()));
-    await markers.end(manifest);
-    return { ...summary, warnings: [...summary.warnings, ...this.#warnings] };
-  }
-
-  async #expectEmpty(unfinished: string | undefined): Promise<void> {
-    const [first] = await this.#calls.retried(() => allPartitions(this.#client, this.#calls));
-    if (first === undefined) return;
-    const remedy =
-      unfinished === undefined
-        ? 'restore into an empty one'
-        : `finish the restore of the backup ${unfinished}, with --backup ${unfinished} (id)`;
-    throw new MendlogError(
-      'PARTITION_EXISTS',
-      `the cluster has data, such as the partition ${first.name}: ${remedy}`,
-    );
-  }
-
-  /**
-   * Rejects with PARTITION_EXISTS if the cluster has already used counters that the restored records need. Even a
-   * dropped partition keeps its trim watermark, which would hide them.
-   */
-  async #expectUnused({ name, trimmedTo }: BackedUpPartition): Promise<void> {
-    const current = await new PartitionSource(this.#calls, name).describe();
-    if (Math.max(current.head, current.trimmedTo) > trimmedTo) throw usedBefore(name);
-  }
-
-  async #restore(
-    backedUp: BackedUpPartition,
-    options: PartitionOptions | undefined,
-    onLoaded: (records: number) => void,
-  ): Promise<void> {
-    const calls = this.#calls;
-    const { name: partition, trimmedTo } = backedUp;
-    const { replicationFactor, ...settings } = options ?? {};
-    // Set `waitFor` from the start, so that no purge removes a tombstone before its consumer is restored.
-    if (options !== undefined)
-      await this.#loader.create(partition, { replicationFactor, waitFor: settings.waitFor });
-    await this.#loader.trim(backedUp);
-    // An earlier attempt may have turned retention on, which has then trimmed what this one would load.
-    const { options: current } = await calls.call(partition, (call) =>
-      call.transfer.describe.query({ partition, ...QUORUM }),
-    );
-    const erased = await ErasedRecords.read(this.#store, partition, calls.signal);
-    for (const chunk of chunksOf(backedUp)) {
-      if (current?.retention === undefined) {
-        const frames = erased.replaceIn(await readChunk(this.#store, chunk, this.#options.signal));
-        if (!this.#isLoaded && (await this.#loader.load(backedUp, chunk, frames)).trimmedTo > trimmedTo)
-          throw usedBefore(partition);
-      } else if (!erased.isEmpty) {
-        // The chunk is not loaded again, but the warnings depend on its erased records.
-        erased.replaceIn(await readChunk(this.#store, chunk, this.#options.signal));
-      }
-      onLoaded(chunk.records);
-    }
-    this.#warnings.push(...erased.warningsFor(partition));
-    if (options !== undefined)
-      await calls.call(partition, (call) =>
-        call.partitions.configure.mutate({ partitionId: partition, ...settings }),
-      );
-  }
 }
 
 function usedBefore(partition: string): MendlogError {

@@ -32,7 +32,7 @@ export async function restoreConsumers(
 ): Promise<string[]> {
   const stored = new Map<string, string>();
   for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => !hasIdempotencyKeys))
-    for (const { key = '', value } of (await readChunk(store, chunk, calls.signal)).map(readFrame))
+    for (const { key = '', value } of (await readChunk(store, chunk)).map(readFrame))
       stored.set(key, Buffer.from(value).toString());
   const partitions = new Map(manifest.partitions.map((partition) => [partition.name, partition]));
   const internal = client.partition(CONSUMERS_PARTITION, { codec: textCodec });

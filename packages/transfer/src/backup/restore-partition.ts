@@ -22,6 +22,7 @@ import { batchesOf } from '../cluster/load-frames.ts';
 import { PartitionSource } from '../cluster/partition-source.ts';
 import { ClusterTarget } from '../import/cluster-target.ts';
 import { SourceErasures } from '../import/source-erasures.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
 import { openStore } from '../stores/open-store.ts';
 import { readChunk } from './chunks.ts';
 import {
@@ -35,7 +36,7 @@ import {
   readManifest,
   summaryOf,
 } from './manifest.ts';
-import { fittedOptions, PartitionLoader, type RestoreParts } from './partition-loader.ts';
+import { fittedOptions, PartitionLoader } from './partition-loader.ts';
 import { ErasedRecords } from './receipts.ts';
 import type { ClusterRestoreOptions } from './restore-cluster.ts';
 import { restoreConsumers } from './restore-consumers.ts';
@@ -83,14 +84,14 @@ export async function restorePartition(
   checkPartitionName(into);
   if (into.startsWith('__mendlog.'))
     throw new MendlogError('BAD_REQUEST', `the name ${into} is reserved: ${ANOTHER_NAME}`);
-  using store = await openStore(options.from, options.s3);
+  using store = await openStore(options.from, options);
   const calls = new ClusterCalls(client, signal);
   const parts = { client, calls, store };
   const [loader, target] = [new PartitionLoader(parts), new PartitionSource(calls, into)];
   await calls.expectSecret();
   const before = await target.describe();
-  const manifest = await manifestFor(before.options, parts, { id: options.id, into });
-  const { found, warnings } = await findPartition(manifest, partition, parts);
+  const manifest = await manifestFor(before.options, store, { id: options.id, into });
+  const { found, warnings } = await findPartition(manifest, partition, store);
   if (backupBeingRestored(found.options) !== undefined)
     throw new MendlogError(
       'BACKUP_INVALID',
@@ -113,7 +114,7 @@ export async function restorePartition(
   await loader.expectChunks([...manifest.consumers, ...chunksOf(backedUp)]);
   if (retention === undefined) await loader.expectNoneExpired([found], []);
 
-  const erased = await ErasedRecords.read(store, partition, signal);
+  const erased = await ErasedRecords.read(store, partition);
   const erasures = new SourceErasures(new ClusterTarget(client, into, { signal }), {
     source: partition,
     target: into,
@@ -128,7 +129,7 @@ export async function restorePartition(
   const summary = summaryOf({ ...manifest, partitions: [backedUp] });
   let records = 0;
   for (const chunk of chunksOf(backedUp)) {
-    const saved = await readChunk(store, chunk, signal);
+    const saved = await readChunk(store, chunk);
     const kept = new Set(await erasures.filter(saved));
     const frames = erased.replaceIn(saved, (frame) => !kept.has(frame));
     const { head } = expectOwn(await target.describe());
@@ -163,16 +164,16 @@ export async function restorePartition(
 /** Reads the manifest of the chosen backup, or else of the partition's unfinished restore, or else the latest one. */
 async function manifestFor(
   current: PartitionOptions | undefined,
-  { store, calls: { signal } }: RestoreParts,
+  store: ObjectStore,
   { id, into }: { readonly id: string | undefined; readonly into: string },
 ): Promise<Manifest> {
   const unfinished = backupBeingRestored(current);
-  if (unfinished !== undefined && !(await backupIds(store, signal)).includes(unfinished))
+  if (unfinished !== undefined && !(await backupIds(store)).includes(unfinished))
     throw new MendlogError(
       'BACKUP_INVALID',
       `${into} is partly restored from the backup ${unfinished}, which is not in ${store.location}: ${ANOTHER_NAME}`,
     );
-  return await readManifest(store, { id: id ?? unfinished, signal });
+  return await readManifest(store, id ?? unfinished);
 }
 
 /**
@@ -182,15 +183,15 @@ async function manifestFor(
 async function findPartition(
   manifest: Manifest,
   partition: string,
-  { store, calls: { signal } }: RestoreParts,
+  store: ObjectStore,
 ): Promise<{ readonly found: BackedUpPartition; readonly warnings: string[] }> {
   const within = (one: Manifest | undefined) => one?.partitions.find(({ name }) => name === partition);
   const found = within(manifest);
   if (found?.trimmedTo === 0) return { found, warnings: [] };
   const lacks = `the backup ${manifest.id} has no ${found ? `records of ${partition} up to ${found.trimmedTo}` : `partition ${partition}`}`;
-  const earlier = (await backupIds(store, signal)).filter((id) => id < manifest.id);
+  const earlier = (await backupIds(store)).filter((id) => id < manifest.id);
   for (const id of earlier.slice(-SEARCHED_BACKUPS_MAX).reverse()) {
-    const older = within(await manifestAt(store, BACKUPS + id, signal).catch(() => undefined));
+    const older = within(await manifestAt(store, BACKUPS + id).catch(() => undefined));
     if (older === undefined || (found !== undefined && older.trimmedTo >= found.trimmedTo)) continue;
     const advice = `${lacks}, but an earlier one has: select it with --backup ${id}`;
     if (found === undefined) throw new MendlogError('NOT_FOUND', advice);

@@ -26,15 +26,14 @@ export function foundersOf(calls: ClusterCalls): Promise<readonly string[]> {
 
 /** Whether the backup was made of this cluster, or this cluster was restored from the location. */
 export async function continues(previous: Manifest, compared: Compared): Promise<boolean> {
-  const { calls, store, markers, founders } = compared;
+  const { store, markers, founders } = compared;
   const { founders: known = [] } = previous;
   if (founders.some((founder) => known.includes(founder))) return true;
   if ((await markers.founders()).some((founder) => known.includes(founder))) return true;
   const id = await markers.finished();
-  if (id !== undefined && (await backupIds(store, calls.signal)).includes(id)) {
+  if (id !== undefined && (await backupIds(store)).includes(id)) {
     // Another cluster may have taken over the location since that restore, so compare the two backups' founders.
-    const { founders: source = [] } =
-      (await readManifest(store, { id, signal: calls.signal }).catch(() => undefined)) ?? {};
+    const { founders: source = [] } = (await readManifest(store, id).catch(() => undefined)) ?? {};
     if (source.length === 0 || known.length === 0 || source.some((founder) => known.includes(founder)))
       return true;
   }
@@ -56,9 +55,7 @@ async function sharesRecords(
     const chunks = ranges.flatMap((range) => range.chunks);
     // Sample the oldest records as well as the newest, in case the cluster was restored from an earlier backup.
     const [first = [], last = []] = await Promise.all(
-      [...chunks.slice(0, 1), ...chunks.slice(-1)].map((chunk) =>
-        readChunk(store, chunk, calls.signal).catch(() => []),
-      ),
+      [...chunks.slice(0, 1), ...chunks.slice(-1)].map((chunk) => readChunk(store, chunk).catch(() => [])),
     );
     const sample = [...first.slice(0, SAMPLE_RECORDS), ...last.slice(-SAMPLE_RECORDS)].map(readFrame);
     const { trimmedTo } = await source.describe();

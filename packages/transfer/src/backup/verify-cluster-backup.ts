@@ -26,24 +26,24 @@ const OPTION_NAMES = namesOf<ClusterBackupLocation>({
 /** Checks the backup of a cluster by reading and decoding all its data and receipts. Rejects with BACKUP_INVALID. */
 export async function verifyClusterBackup(options: ClusterBackupLocation): Promise<BackupSummary> {
   checkNames('verifyClusterBackup', options, OPTION_NAMES);
-  using store = await openStore(options.from, options.s3);
-  const manifest = await readManifest(store, options);
-  await forEachConcurrently(manifest.partitions, PARALLEL_CHUNKS, async ({ name }) => {
-    await ErasedRecords.read(store, name, options.signal);
-  });
+  using store = await openStore(options.from, options);
+  const manifest = await readManifest(store, options.id);
+  await forEachConcurrently(manifest.partitions, PARALLEL_CHUNKS, ({ name }) =>
+    ErasedRecords.read(store, name),
+  );
   return await verifyChunks(store, manifest, options);
 }
 
 export async function verifyChunks(
   store: ObjectStore,
   manifest: Manifest,
-  { signal, onProgress }: Pick<ClusterBackupLocation, 'signal' | 'onProgress'>,
+  { onProgress }: Pick<ClusterBackupLocation, 'onProgress'>,
 ): Promise<BackupSummary> {
   const summary = summaryOf(manifest);
-  for (const chunk of manifest.consumers) await readChunk(store, chunk, signal);
+  for (const chunk of manifest.consumers) await readChunk(store, chunk);
   let records = 0;
   await forEachConcurrently(manifest.partitions.flatMap(chunksOf), PARALLEL_CHUNKS, async (chunk) => {
-    await readChunk(store, chunk, signal);
+    await readChunk(store, chunk);
     records += chunk.records;
     onProgress?.({ records, recordsInAll: summary.records });
   });

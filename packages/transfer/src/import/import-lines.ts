@@ -53,44 +53,6 @@ export interface ImportResult {
 /** The name under which a salvage exports a block of an unknown partition. */
 const SALVAGED_BLOCK = /^unassigned-.+-\d+$/;
 
-/** Collects records until they fill a batch. */
-class ImportBatch {
-  readonly partition: string;
-  readonly rules: ImportRules;
-  readonly erasures: SourceErasures;
-  readonly options: ExportedOptions;
-  #frames: Uint8Array[] = [];
-  #bytes = 0;
-  /** Records added so far, including the current batch. */
-  records = 0;
-  /** Records in flushed batches. */
-  applied = 0;
-
-  constructor(target: ImportTarget, how: RuleOptions, erasures: SourceErasures) {
-    this.partition = target.partition;
-    this.rules = new ImportRules(target, how);
-    this.options = new ExportedOptions(target);
-    this.erasures = erasures;
-  }
-
-  /** Adds a record, and returns true if the batch is now full. */
-  add(frame: Uint8Array): boolean {
-    this.#frames.push(frame);
-    this.#bytes += frame.length;
-    this.records++;
-    return this.#frames.length >= LIMITS.batchRecordsMax || this.#bytes >= LIMITS.batchBytesTarget;
-  }
-
-  async apply(): Promise<void> {
-    const frames = await this.erasures.filter(this.#frames);
-    this.options.expectKept(frames);
-    await this.rules.store(frames);
-    this.applied = this.records;
-    this.#frames = [];
-    this.#bytes = 0;
-  }
-}
-
 /**
  * Imports an export into the target that `open` returns. `open` receives the name of the target partition and the
  * export's head (highest counter). Rejects like importPartition().
@@ -101,70 +63,71 @@ export async function importLines(
   { partition: expected, into, receipts, onProgress, ...how }: ImportOptions,
 ): Promise<ImportResult> {
   if (into !== undefined) checkPartitionName(into);
-  let batch: ImportBatch | undefined;
-  let end: { readonly records: number; readonly number: number } | undefined;
-  let last = 0;
+  await using lines = numberedLines(decodedInput(chunks));
+  const { value: first } = await lines.next();
+  if (first === undefined) throw malformed(1, 'the export is empty; expected a partition header');
+  const { partition: source, head, options } = read(first, readHeader);
+  if (expected !== undefined && source !== expected)
+    throw new MendlogError('BAD_REQUEST', `the export contains partition ${source}, not ${expected}`);
+  const partition = into ?? source;
+  const target = open(partition, head);
+  const isSourceUnknown = SALVAGED_BLOCK.test(source);
+  const erasures = new SourceErasures(target, { source, isSourceUnknown, target: partition, receipts });
+  const rules = new ImportRules(target, { ...how, allowExpired: how.allowExpired || how.retention });
+  const exported = new ExportedOptions(target);
+
+  let batch = { frames: [] as Uint8Array[], bytes: 0 };
+  let applied = 0;
+  async function applyBatch(): Promise<void> {
+    const frames = await erasures.filter(batch.frames);
+    exported.expectKept(frames);
+    await rules.store(frames);
+    applied += batch.frames.length;
+    batch = { frames: [], bytes: 0 };
+  }
+
+  let last = first.number;
+  let hasEnded = false;
   try {
-    for await (const line of numberedLines(decodedInput(chunks))) {
-      if (line.text.trim() === '') continue;
+    await exported.begin(options, how);
+    for await (const line of lines) {
+      if (hasEnded) throw malformed(line.number, `unexpected content after the end marker on line ${last}`);
       last = line.number;
-      if (end !== undefined)
-        throw malformed(line.number, `unexpected content after the end marker on line ${end.number}`);
-      if (batch === undefined) {
-        const { partition: exported, head, options } = read(line, readHeader);
-        checkPartition(exported, expected);
-        const partition = into ?? exported;
-        const target = open(partition, head);
-        const erasures = new SourceErasures(target, {
-          source: exported,
-          isSourceUnknown: SALVAGED_BLOCK.test(exported),
-          target: partition,
-          receipts,
-        });
-        batch = new ImportBatch(
-          target,
-          { ...how, allowExpired: how.allowExpired || how.retention },
-          erasures,
-        );
-        await batch.options.begin(options, how);
-        continue;
-      }
       const content = read(line, readLine);
       if ('records' in content) {
-        if (content.records !== batch.records)
+        const records = applied + batch.frames.length;
+        if (content.records !== records)
           throw malformed(
-            line.number,
-            `the end marker counts ${content.records} records, but the export has ${batch.records}`,
+            last,
+            `the end marker counts ${content.records} records, but the export has ${records}`,
           );
-        end = { records: content.records, number: line.number };
-      } else if (batch.add(content.frame)) {
-        await batch.apply();
-        onProgress?.(batch.records);
+        hasEnded = true;
+        continue;
       }
+      batch.frames.push(content.frame);
+      batch.bytes += content.frame.length;
+      if (batch.frames.length < LIMITS.batchRecordsMax && batch.bytes < LIMITS.batchBytesTarget) continue;
+      await applyBatch();
+      onProgress?.(applied);
     }
-    if (batch === undefined) throw malformed(1, 'the export is empty; expected a partition header');
-    await batch.apply();
-    if (end === undefined)
+    await applyBatch();
+    if (!hasEnded)
       throw malformed(
         last + 1,
-        `the end marker is missing: the export is truncated after ${batch.records} records`,
+        `the end marker is missing: the export is truncated after ${applied} records`,
       );
-    await batch.options.end();
+    await exported.end();
   } catch (cause) {
-    throw batch === undefined ? cause : unfinished(cause, batch.applied);
+    throw unfinished(cause, applied);
   }
-  onProgress?.(batch.records);
-  const warnings = [...batch.options.warnings, ...(batch.erasures.outcome().warnings ?? [])];
-  return expectComplete({
-    partition: batch.partition,
-    records: batch.records,
-    ...batch.rules.outcome(),
-    ...(warnings.length > 0 && { warnings }),
-  });
+  onProgress?.(applied);
+  const warnings = [...exported.warnings, ...erasures.warnings()];
+  return expectComplete({ partition, records: applied, ...rules.outcome() }, warnings);
 }
 
 /** Returns the result. Throws BAD_REQUEST, with the result as its details, if the target has refused records. */
-export function expectComplete(result: ImportResult): ImportResult {
+export function expectComplete(counts: ImportResult, warnings: readonly string[]): ImportResult {
+  const result = { ...counts, ...(warnings.length > 0 && { warnings }) };
   const { partition, records, added, trimmedTo, fencedTo } = result;
   if (trimmedTo === 0 && fencedTo === 0) return result;
   throw new MendlogError(
@@ -184,11 +147,6 @@ function unfinished(cause: unknown, applied: number): unknown {
     details: { ...cause.details, imported: applied },
     cause,
   });
-}
-
-function checkPartition(partition: string, expected: string | undefined): void {
-  if (expected === undefined || partition === expected) return;
-  throw new MendlogError('BAD_REQUEST', `the export contains partition ${partition}, not ${expected}`);
 }
 
 /**

@@ -92,12 +92,7 @@ export class SourceErasures {
     return kept;
   }
 
-  outcome(): { readonly warnings?: readonly string[] } {
-    const warnings = [...this.#warnings()];
-    return warnings.length === 0 ? {} : { warnings };
-  }
-
-  *#warnings(): Generator<string> {
+  *warnings(): Generator<string> {
     for (const { name, leftOut, failure } of this.#partitions) {
       if (leftOut > 0) yield `erased records of ${name} that were left out: ${leftOut}`;
       if (failure !== undefined)

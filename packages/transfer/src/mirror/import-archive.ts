@@ -46,12 +46,12 @@ const OPTION_NAMES = namesOf<ArchiveImportOptions>({ ...IMPORT_OPTIONS, from: tr
  */
 export async function importArchive(client: Client, options: ArchiveImportOptions): Promise<ImportResult> {
   checkNames('importArchive', options, OPTION_NAMES);
-  const { from, into, s3, signal, receipts, onProgress } = options;
+  const { from, into, receipts, onProgress } = options;
   if (into !== undefined) checkPartitionName(into);
-  using store = await openStore(from, s3);
+  using store = await openStore(from, options);
   // A relative path such as `.` does not show the partition's folder.
   const folder = store instanceof DirectoryStore ? resolve(from) : from;
-  const names = [...(await store.list('', signal)).keys()]
+  const names = [...(await store.list('')).keys()]
     .filter((name) => !isForeignFile(name) && isArchiveFile(`${folder}/${name}`))
     .sort();
   if (names.length === 0)
@@ -80,12 +80,12 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     receipts,
   });
   async function* allRecords() {
-    for (const name of names) yield (await framesIn(store, name, signal)).map(readFrame);
+    for (const name of names) yield (await framesIn(store, name)).map(readFrame);
   }
   let keys: ArchivedKeys | undefined;
   let records = 0;
   for (const name of names) {
-    const frames = await framesIn(store, name, signal);
+    const frames = await framesIn(store, name);
     // Only an archive with keys is read twice.
     if (keys === undefined && frames.some((frame) => readFrame(frame).key !== undefined))
       keys = await ArchivedKeys.of(allRecords());
@@ -93,15 +93,11 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     records += frames.length;
     onProgress?.(records);
   }
-  return expectComplete({ partition: into ?? source, records, ...rules.outcome(), ...erasures.outcome() });
+  return expectComplete({ partition: into ?? source, records, ...rules.outcome() }, [...erasures.warnings()]);
 }
 
-async function framesIn(
-  store: ObjectStore,
-  name: string,
-  signal: AbortSignal | undefined,
-): Promise<Uint8Array[]> {
-  const bytes = (await store.get(name, signal)) ?? new Uint8Array(0);
+async function framesIn(store: ObjectStore, name: string): Promise<Uint8Array[]> {
+  const bytes = (await store.get(name)) ?? new Uint8Array(0);
   const frames: Uint8Array[] = [];
   try {
     for (const [line] of (await textOf(bytes)).matchAll(/\S[^\r\n]*/g)) frames.push(frameOfLine(line));

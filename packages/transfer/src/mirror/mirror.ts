@@ -79,7 +79,30 @@ export async function mirror(
   const patterns = checkedPatterns(partitions);
   if (options.deadLetter !== undefined) checkDeadLetter(options.deadLetter);
   await using sink = await openSink(options);
-  await new Mirror(client, sink, options).run(patterns);
+  const { name = defaultNameOf(options, sink), batchWaitMs = sink.batch.batchWaitMs } = options;
+  const { deadLetter, signal, onGap, onLost } = options;
+  checkConsumerName(name);
+  const report = (thrown: unknown): void => {
+    const error = toMendlogError(thrown);
+    if (options.onError !== undefined) options.onError(error);
+    else process.emitWarning(`mirror ${name}: ${error.message}`, { code: 'MENDLOG_MIRROR' });
+  };
+  const writer = { client, sink, name, options, report };
+  const except = deadLetter === undefined ? [] : [deadLetter];
+  poolOf(client).expectOpen();
+  options.onStart?.({ name });
+  await client.consume(
+    patterns,
+    name,
+    async (records, context) => {
+      for (let done = 0; done < records.length;) {
+        const count = await writeSome(writer, records.slice(done), context);
+        context.markHandled(records.slice(done, done + count));
+        done += count;
+      }
+    },
+    { ...sink.batch, batchWaitMs, codec: bytesCodec, except, signal, onError: report, onGap, onLost },
+  );
 }
 
 async function openSink({ to, kafka, s3 }: MirrorOptions): Promise<Sink> {
@@ -95,85 +118,46 @@ function defaultNameOf({ to }: MirrorOptions, { endpoint = '' }: Sink): string {
   return `${scheme}-${sha256Of(endpoint + to).slice(0, 8)}`;
 }
 
-class Mirror {
-  readonly #client: Client;
-  readonly #sink: Sink;
-  readonly #options: MirrorOptions;
-  readonly #name: string;
+interface Writer {
+  readonly client: Client;
+  readonly sink: Sink;
+  readonly name: string;
+  readonly options: MirrorOptions;
+  readonly report: (thrown: unknown) => void;
+}
 
-  constructor(client: Client, sink: Sink, options: MirrorOptions) {
-    const { name = defaultNameOf(options, sink) } = options;
-    checkConsumerName(name);
-    this.#client = client;
-    this.#sink = sink;
-    this.#options = options;
-    this.#name = name;
+/**
+ * Writes some of the first records to the sink, or moves the first to the dead-letter partition if the target can
+ * never accept it. Resolves to the number of records handled.
+ */
+async function writeSome(
+  { client, sink, name: consumer, options, report }: Writer,
+  records: readonly SinkRecord[],
+  { partition, signal }: { readonly partition: string; readonly signal: AbortSignal },
+): Promise<number> {
+  const { to, deadLetter, onWritten } = options;
+  const silence = setTimeout(() => {
+    report(new MendlogError('UNREACHABLE', `a write to ${to} has been waiting for ${SILENCE_MS / 1000} s`));
+  }, SILENCE_MS);
+  try {
+    const count = await sink.write(partition, records, signal).finally(() => clearTimeout(silence));
+    onWritten?.({ partition, records: count });
+    return count;
+  } catch (thrown) {
+    if (!isNeverAccepted(thrown)) throw thrown;
+    const followedBy = (outcome: string) =>
+      new MendlogError(thrown.code, `${thrown.message} ${outcome}`, { details: thrown.details });
+    if (deadLetter === undefined)
+      throw followedBy('Its partition waits until the target accepts it, or --dead-letter sets it aside.');
+    const record = records[0] as SinkRecord;
+    const bytesOf = (name: string) => client.partition(name, { codec: bytesCodec });
+    const isSetAside =
+      (record.value === undefined ||
+        (await bytesOf(partition).read(record.version, { consistency: 'QUORUM' }))) &&
+      (await putDeadLetter({ partition, consumer, deadLetter, bytesOf }, record));
+    // The consumer's retry reads the batch again if the record is gone.
+    if (!isSetAside) throw followedBy('It was not set aside, because it has been removed since.');
+    report(followedBy(`It was set aside in ${deadLetter}.`));
+    return 1;
   }
-
-  async run(patterns: readonly string[]): Promise<void> {
-    const { batchWaitMs = this.#sink.batch.batchWaitMs, deadLetter, signal, onGap, onLost } = this.#options;
-    poolOf(this.#client).expectOpen();
-    this.#options.onStart?.({ name: this.#name });
-    await this.#client.consume(
-      patterns,
-      this.#name,
-      async (records, context) => {
-        for (let done = 0; done < records.length;) {
-          const count = await this.#write(context.partition, records.slice(done), context.signal);
-          context.markHandled(records.slice(done, done + count));
-          done += count;
-        }
-      },
-      {
-        ...this.#sink.batch,
-        batchWaitMs,
-        codec: bytesCodec,
-        except: deadLetter === undefined ? [] : [deadLetter],
-        signal,
-        onError: this.#report,
-        onGap,
-        onLost,
-      },
-    );
-  }
-
-  /**
-   * Writes some of the first records to the sink, or moves the first to the dead-letter partition if the target can
-   * never accept it. Resolves to the number of records handled.
-   */
-  async #write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
-    const { to, deadLetter, onWritten } = this.#options;
-    const silence = setTimeout(() => {
-      this.#report(
-        new MendlogError('UNREACHABLE', `a write to ${to} has been waiting for ${SILENCE_MS / 1000} s`),
-      );
-    }, SILENCE_MS);
-    try {
-      const count = await this.#sink.write(partition, records, signal).finally(() => clearTimeout(silence));
-      onWritten?.({ partition, records: count });
-      return count;
-    } catch (thrown) {
-      if (!isNeverAccepted(thrown)) throw thrown;
-      const followedBy = (outcome: string) =>
-        new MendlogError(thrown.code, `${thrown.message} ${outcome}`, { details: thrown.details });
-      if (deadLetter === undefined)
-        throw followedBy('Its partition waits until the target accepts it, or --dead-letter sets it aside.');
-      const record = records[0] as SinkRecord;
-      const bytesOf = (name: string) => this.#client.partition(name, { codec: bytesCodec });
-      const isSetAside =
-        (record.value === undefined ||
-          (await bytesOf(partition).read(record.version, { consistency: 'QUORUM' }))) &&
-        (await putDeadLetter({ partition, consumer: this.#name, deadLetter, bytesOf }, record));
-      // The consumer's retry reads the batch again if the record is gone.
-      if (!isSetAside) throw followedBy('It was not set aside, because it has been removed since.');
-      this.#report(followedBy(`It was set aside in ${deadLetter}.`));
-      return 1;
-    }
-  }
-
-  readonly #report = (thrown: unknown): void => {
-    const error = toMendlogError(thrown);
-    if (this.#options.onError !== undefined) this.#options.onError(error);
-    else process.emitWarning(`mirror ${this.#name}: ${error.message}`, { code: 'MENDLOG_MIRROR' });
-  };
 }

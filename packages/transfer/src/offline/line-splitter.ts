@@ -12,10 +12,12 @@ export interface NumberedLine {
 }
 
 /**
- * Yields the lines of UTF-8 input, numbered from 1. The last line needs no LF, and is skipped if empty. Throws
+ * Yields the lines of UTF-8 input, numbered from 1. The last line needs no LF, and blank lines are skipped. Throws
  * MALFORMED.
  */
-export async function* numberedLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<NumberedLine> {
+export async function* numberedLines(
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<NumberedLine, undefined> {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const textOf = (bytes: Uint8Array, number: number): NumberedLine => {
     try {
@@ -38,13 +40,15 @@ export async function* numberedLines(chunks: AsyncIterable<Uint8Array>): AsyncGe
         if (part.length > 0) begun.push(part);
         break;
       }
-      yield textOf(begun.length === 0 ? part : Buffer.concat([...begun, part]), number++);
+      const line = textOf(begun.length === 0 ? part : Buffer.concat([...begun, part]), number++);
+      if (line.text.trim() !== '') yield line;
       begun = [];
       begunBytes = 0;
       start = end + 1;
     }
   }
-  if (begunBytes > 0) yield textOf(Buffer.concat(begun), number);
+  const last = textOf(Buffer.concat(begun), number);
+  if (last.text.trim() !== '') yield last;
 }
 
 export function malformed(number: number, what: string, cause?: unknown): MendlogError {

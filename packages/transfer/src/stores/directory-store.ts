@@ -10,12 +10,14 @@ const PARTIAL = '.partial';
 
 export class DirectoryStore implements ObjectStore {
   readonly location: string;
+  readonly #signal: AbortSignal | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, signal?: AbortSignal) {
     this.location = path;
+    this.#signal = signal;
   }
 
-  async put(name: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
+  async put(name: string, bytes: Uint8Array, signal = this.#signal): Promise<void> {
     signal?.throwIfAborted();
     try {
       await this.#write(name, bytes).catch((cause: unknown) => {
@@ -50,8 +52,8 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  async get(name: string, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    signal?.throwIfAborted();
+  async get(name: string): Promise<Uint8Array | undefined> {
+    this.#signal?.throwIfAborted();
     const path = join(this.location, name);
     try {
       if ((await stat(path)).size <= OBJECT_BYTES_MAX) return await readFile(path);
@@ -81,8 +83,8 @@ export class DirectoryStore implements ObjectStore {
     return found;
   }
 
-  async getStart(name: string, bytes: number, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    signal?.throwIfAborted();
+  async getStart(name: string, bytes: number): Promise<Uint8Array | undefined> {
+    this.#signal?.throwIfAborted();
     try {
       const file = await open(join(this.location, name)).catch(ifMissing);
       return (await file?.read(Buffer.alloc(bytes), 0, bytes, 0).finally(() => file.close()))?.buffer;
@@ -91,8 +93,8 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  async delete(name: string, signal?: AbortSignal): Promise<void> {
-    signal?.throwIfAborted();
+  async delete(name: string): Promise<void> {
+    this.#signal?.throwIfAborted();
     const path = join(this.location, name);
     try {
       await unlink(path).catch(ifMissing);

@@ -58,19 +58,18 @@ export class S3Store implements ObjectStore {
   readonly #client: Sdk.S3Client;
   readonly #bucket: string;
   readonly #prefix: string;
+  readonly #signal: AbortSignal | undefined;
 
   /** Creates a store for an `s3://` location, without making a request. Rejects with BAD_CONFIG. */
-  static async open(location: string, options: S3Options = {}): Promise<S3Store> {
+  static async open(location: string, options: S3Options = {}, signal?: AbortSignal): Promise<S3Store> {
     if (!LOCATION.test(location))
       throw new MendlogError('BAD_CONFIG', 'an S3 location must be s3://bucket/prefix');
     const sdk = await optionalPackage<typeof Sdk>('@aws-sdk/client-s3', '3');
-    return new S3Store(location, sdk, {
-      ...options,
-      endpoint: options.endpoint || (await configuredEndpoint(sdk)),
-    });
+    const endpoint = options.endpoint || (await configuredEndpoint(sdk));
+    return new S3Store(location, sdk, { ...options, endpoint }, signal);
   }
 
-  private constructor(location: string, sdk: typeof Sdk, options: S3Options) {
+  private constructor(location: string, sdk: typeof Sdk, options: S3Options, signal?: AbortSignal) {
     const [, bucket = '', path = ''] = LOCATION.exec(location) ?? [];
     const { endpoint = '' } = options;
     if (endpoint && !/^https?:\/\//i.test(endpoint))
@@ -82,6 +81,7 @@ export class S3Store implements ObjectStore {
     this.location = location;
     this.endpoint = endpoint;
     this.#sdk = sdk;
+    this.#signal = signal;
     this.#bucket = bucket;
     this.#prefix = path.replace(/\/*$/, '/').replace(/^\/+/, '');
     this.#client = new sdk.S3Client({
@@ -94,22 +94,22 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  put(name: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
+  put(name: string, bytes: Uint8Array, signal = this.#signal): Promise<void> {
     return this.#request(`write ${name}`, signal, async (how) => {
       await this.#client.send(new this.#sdk.PutObjectCommand({ ...this.#placeOf(name), Body: bytes }), how);
     });
   }
 
-  get(name: string, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    return this.#read(name, undefined, signal);
+  get(name: string): Promise<Uint8Array | undefined> {
+    return this.#read(name);
   }
 
-  getStart(name: string, bytes: number, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    return this.#read(name, `bytes=0-${bytes - 1}`, signal);
+  getStart(name: string, bytes: number): Promise<Uint8Array | undefined> {
+    return this.#read(name, `bytes=0-${bytes - 1}`);
   }
 
-  delete(name: string, signal?: AbortSignal): Promise<void> {
-    return this.#request(`delete ${name}`, signal, async (how) => {
+  delete(name: string): Promise<void> {
+    return this.#request(`delete ${name}`, this.#signal, async (how) => {
       await this.#client
         .send(new this.#sdk.DeleteObjectCommand(this.#placeOf(name)), how)
         .catch((thrown: unknown) => {
@@ -118,12 +118,8 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  #read(
-    name: string,
-    range: string | undefined,
-    signal: AbortSignal | undefined,
-  ): Promise<Uint8Array | undefined> {
-    return this.#request(`read ${name}`, signal, async (how) => {
+  #read(name: string, range?: string): Promise<Uint8Array | undefined> {
+    return this.#request(`read ${name}`, this.#signal, async (how) => {
       try {
         const { Body, ContentLength = 0 } = await this.#client.send(
           new this.#sdk.GetObjectCommand({ ...this.#placeOf(name), Range: range }),
@@ -144,7 +140,7 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  async list(folder: string, signal?: AbortSignal): Promise<Map<string, number>> {
+  async list(folder: string): Promise<Map<string, number>> {
     const found = new Map<string, number>();
     const input = { Bucket: this.#bucket, Prefix: this.#prefix + folder };
     const positions = new Set<string | undefined>();
@@ -157,7 +153,7 @@ export class S3Store implements ObjectStore {
         NextContinuationToken,
       } = await this.#request(
         'list the objects',
-        signal,
+        this.#signal,
         (how): Promise<Sdk.ListObjectsV2Output> =>
           from.Marker === undefined
             ? this.#client.send(new this.#sdk.ListObjectsV2Command({ ...input, ...from }), how)

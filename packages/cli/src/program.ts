@@ -3,7 +3,7 @@
 import { LIMITS, RELEASE_VERSION } from '@mendlog/core';
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { run } from './common/run-command.ts';
+import { lazyAction, run } from './common/run-command.ts';
 import { addCompletion } from './completion.ts';
 import { addClusterCommands } from './flags/cluster-commands.ts';
 import { CONFIG, SECRET_FILE } from './flags/shared-flags.ts';
@@ -46,16 +46,14 @@ const serve = program
     '--recover',
     'recover from the other replicas first, as after a rolled-back snapshot or a lost meta.json',
   );
-withServerOptions(serve).action((options) =>
-  run(async (signal) => await (await import('./server/serve.ts')).runServe(options, signal)),
-);
+withServerOptions(serve).action(lazyAction(async () => (await import('./server/serve.ts')).runServe));
 
 const gateway = program
   .command('gateway')
   .description('run a gateway, which serves the cluster API but stores no data')
   .option('--listen <host:port...>', 'one or more addresses to listen on');
-withServerOptions(gateway).action((options) =>
-  run(async (signal) => await (await import('./server/run-gateway.ts')).runGateway(options, signal)),
+withServerOptions(gateway).action(
+  lazyAction(async () => (await import('./server/run-gateway.ts')).runGateway),
 );
 
 program
@@ -65,9 +63,7 @@ program
   .option('--synced', 'check /readyz?synced=true, before you restart the next node')
   .option('--listen <host:port>', 'its address (default: from its settings and, in a container, its flags)')
   .option(...CONFIG)
-  .action((options) =>
-    run(async (signal) => await (await import('./server/probe.ts')).runProbe(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./server/probe.ts')).runProbe));
 
 program
   .command('check')
@@ -76,9 +72,7 @@ program
   .option('--partitions', 'list the partitions that have records, instead of checking')
   .option(...SECRET_FILE)
   .option(...CONFIG)
-  .action((options) =>
-    run(async (signal) => await (await import('./offline/check.ts')).runCheck(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./offline/check.ts')).runCheck));
 
 program
   .command('salvage')
@@ -87,9 +81,7 @@ program
   .requiredOption('--to <dir>', 'empty directory that gets an export of each partition')
   .option(...SECRET_FILE)
   .option(...CONFIG)
-  .action((options) =>
-    run(async (signal) => await (await import('./offline/salvage.ts')).runSalvage(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./offline/salvage.ts')).runSalvage));
 
 program
   .command('migrate')
@@ -98,9 +90,7 @@ program
   .option('--to <dir>', 'write to this empty directory, and leave the original as it is')
   .option(...SECRET_FILE)
   .option(...CONFIG)
-  .action((options) =>
-    run(async (signal) => await (await import('./offline/migrate.ts')).runMigrate(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./offline/migrate.ts')).runMigrate));
 
 program.commandsGroup('Back up and copy data:');
 addTransferCommands(program);
@@ -115,9 +105,7 @@ withLocalCluster(
 )
   .option('--exit', 'exit after the demo instead of continuing to serve')
   .option('--json', 'print the result as one JSON object on the last line')
-  .action((options) =>
-    run(async (signal) => await (await import('./demo/demo.ts')).runDemo(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./demo/demo.ts')).runDemo));
 
 withLocalCluster(
   program
@@ -128,9 +116,7 @@ withLocalCluster(
   .option('--open', 'allow access without a token')
   .option('--open-if-new', 'allow it for a new directory, until a start requires tokens (as setup.sh does)')
   .addOption(new Option('--tokens', 'require tokens, even with --open-if-new').conflicts('open'))
-  .action((options) =>
-    run(async (signal) => await (await import('./local-cluster/dev.ts')).runDev(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./local-cluster/dev.ts')).runDev));
 
 program
   .command('load-test')
@@ -147,17 +133,14 @@ program
   .option(...SECRET_FILE)
   .option(...CONFIG)
   .option('--json', 'print the result as one JSON object on the last line')
-  .action((options) =>
-    run(async (signal) => await (await import('./load-test/load-test.ts')).runLoadTest(options, signal)),
-  );
+  .action(lazyAction(async () => (await import('./load-test/load-test.ts')).runLoadTest));
 
 program
   .command('integration-test')
   .description('start a temporary cluster, inject failures, and check that it heals')
   .action(() =>
-    run(
-      async (signal) =>
-        await (await import('./integration-test/integration-test.ts')).runIntegrationTest(signal),
+    run(async (signal) =>
+      (await import('./integration-test/integration-test.ts')).runIntegrationTest(signal),
     ),
   );
 

@@ -3,9 +3,9 @@
  * query on the cluster cannot find them, because it selects by event time and not by arrival.
  */
 import { bytesCodec, type ReadRecord, type ScanOptions } from '@mendlog/client';
-import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { type CompiledPlan, planQuery, type Reading, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { matcherInput } from '../records/matcher-input.ts';
 import type { ClusterCalls } from './cluster-calls.ts';
 import type { Arrival, LateLines, Run } from './late-lines.ts';
 import type { AlertRule } from './rule.ts';
@@ -122,11 +122,11 @@ export class Arrivals {
   }
 
   *#matchesIn(name: string, reading: Reading, batch: Batch): Generator<Arrival> {
-    const { positions, timesMs } = this.#plan.on(name, reading).match(packItems(name, batch.map(frameOf)));
+    const { positions, timesMs } = this.#plan.on(name, reading).match(matcherInput(batch, name));
     for (const [match, index] of positions.entries()) {
       const [record, eventMs] = [batch[index], timesMs[match]];
       if (record === undefined || eventMs === undefined) continue;
-      const row = () => this.#plan.rows(packItems(name, [frameOf(record)]), reading).rows[0] ?? {};
+      const row = () => this.#plan.rows(matcherInput([record], name), reading).rows[0] ?? {};
       yield { writtenMs: record.timeMs, eventMs, row };
     }
   }
@@ -140,10 +140,6 @@ function unreadRanges({ counter, writtenMs }: Position, head: number): ScanOptio
   if (head === 0) return [];
   const later = { fromTimeMs: writtenMs + 1, to: counter || head };
   return counter > 0 && counter < head ? [later, { from: counter + 1, to: head }] : [later];
-}
-
-function frameOf({ version, timeMs, value }: ReadRecord<Uint8Array>): Uint8Array {
-  return encodeFrame({ version: { ...VERSION_LOWEST, ...parseRecordId(version) }, timeMs, value });
 }
 
 async function* batchesOf(records: AsyncIterable<ReadRecord<Uint8Array>>): AsyncGenerator<Batch> {

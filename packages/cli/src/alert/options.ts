@@ -1,9 +1,9 @@
 /** Checks the options of `mendlog alert` before it starts. Each function throws BAD_CONFIG. */
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stateHome } from '@mendlog/client/internal';
 import { MendlogError, messageOf, textOf, tokenIdOf } from '@mendlog/core';
-import { sha256 } from '../common/locked-state.ts';
 import { targetOf } from '../connection/connect-cluster.ts';
 import { patternsOf } from '../search/partition-argument.ts';
 import type { CheckOptions } from './cluster-calls.ts';
@@ -48,7 +48,7 @@ export function stateDirectoryOf(options: AlertOptions): string | undefined {
   if (options.state !== undefined || options.once) return options.state;
   const { urls, token } = targetOf(options);
   // Tokens with different prefixes see different partitions under the same names.
-  const source = sha256(JSON.stringify([urls.toSorted(), token && tokenIdOf(token)])).slice(0, 16);
+  const source = hash('sha256', JSON.stringify([urls.toSorted(), token && tokenIdOf(token)])).slice(0, 16);
   try {
     return join(stateHome(), 'mendlog-alert', source);
   } catch (cause) {

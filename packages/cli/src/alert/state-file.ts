@@ -3,11 +3,12 @@
  * the rule and the webhook, so alerts can share a directory, and an edited alert does not inherit a state that would
  * keep it silent.
  */
+import { hash } from 'node:crypto';
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { expandPath } from '../common/expand-path.ts';
-import { LockedState, sha256 } from '../common/locked-state.ts';
+import { LockedState } from '../common/locked-state.ts';
 import { warn } from '../terminal/standard-error.ts';
 import type { Progress } from './checker.ts';
 import type { AlertRule } from './rule.ts';
@@ -33,7 +34,7 @@ export class StateFile implements Disposable {
     const directory = expandPath(given);
     const pathOf = (target: string | boolean): string => {
       const identity = [patterns, query, overMs, above, below, forMs, target];
-      return join(directory, `alert-${sha256(JSON.stringify(identity)).slice(0, 16)}.state`);
+      return join(directory, `alert-${hash('sha256', JSON.stringify(identity)).slice(0, 16)}.state`);
     };
     const options = {
       format: FORMAT,

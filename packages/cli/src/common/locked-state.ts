@@ -2,7 +2,7 @@
  * A state file in a `--state` directory, locked so that only one process uses it. It holds a full state, and then any
  * appended updates. Each entry is a line of JSON followed by a line with its SHA-256.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join, parse } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
@@ -49,14 +49,14 @@ export class LockedState<State extends object, Update = never> implements Dispos
       throw new MendlogError('BAD_CONFIG', `cannot read ${this.path}: ${whyUnreadable(cause)}`, { cause });
     }
     const [json = '', checksum, ...appended] = text.trim().split(/\r?\n/);
-    if (checksum !== sha256(json)) throw this.#corrupt();
+    if (checksum !== hash('sha256', json)) throw this.#corrupt();
     const { format, ...state } = JSON.parse(json);
     if (format !== this.#options.format)
       throw new MendlogError('FORMAT_UNKNOWN', `${this.path} has format ${format}; use a newer release`);
     const updates: Update[] = [];
     for (let i = 0; i < appended.length; i += 2) {
       const [update = '', sum] = appended.slice(i, i + 2);
-      if (sum === sha256(update)) updates.push(JSON.parse(update));
+      if (sum === hash('sha256', update)) updates.push(JSON.parse(update));
       // A crash can tear the last entry.
       else if (i + 2 < appended.length) throw this.#corrupt();
     }
@@ -81,7 +81,7 @@ export class LockedState<State extends object, Update = never> implements Dispos
 
   #write(json: string, write: (entry: string) => void): void {
     try {
-      write(`${json}\n${sha256(json)}\n`);
+      write(`${json}\n${hash('sha256', json)}\n`);
     } catch (cause) {
       throw outputFailure(this.path, cause);
     }
@@ -90,8 +90,4 @@ export class LockedState<State extends object, Update = never> implements Dispos
   #corrupt(): MendlogError {
     return new MendlogError('MALFORMED', `${this.path} is corrupt; ${this.#options.remedy}`);
   }
-}
-
-export function sha256(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
 }

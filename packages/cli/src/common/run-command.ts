@@ -13,6 +13,18 @@ export interface Ending {
   readonly unreadStatus?: number;
 }
 
+/** A command's function. It takes the declared arguments, the options and a signal, and resolves like a CommandRun. */
+type CommandFunction = (...args: never[]) => ReturnType<CommandRun>;
+
+/** Returns an action for commander that loads a command's function only when it is needed, and runs it with `runner`. */
+export function lazyAction(
+  load: () => Promise<CommandFunction>,
+  runner: (command: CommandRun) => Promise<void> = run,
+): (...args: unknown[]) => Promise<void> {
+  // Commander's last argument is the command itself.
+  return (...args) => runner(async (signal) => Reflect.apply(await load(), undefined, args.with(-1, signal)));
+}
+
 export async function run(command: CommandRun, { statusOf, unreadStatus }: Ending = {}): Promise<void> {
   const signal = untilSignal();
   try {

@@ -1,22 +1,22 @@
 /** Defines `mendlog consumers`. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples, exec, partitionCommand } from './shared-flags.ts';
 import { pastTimeMs } from './value-parsers.ts';
 
 export function addConsumerCommands(program: Command): void {
   const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
   const commands = async () => await import('../operating/consumers.ts');
+  const consumerCommand = (name: string): Command =>
+    partitionCommand(consumers, name).argument('<consumer>', 'name of the consumer');
 
   clusterCommand(consumers, 'list', { isDefault: true })
     .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('list all consumers, or those of a partition, with their lag (default)')
     .addHelpText('after', examples('mendlog consumers'))
-    .action((name, options) => exec(async (signal) => (await commands()).runList(name, options, signal)));
+    .action(clusterAction(async () => (await commands()).runList));
 
-  clusterCommand(consumers, 'reset')
-    .argument('<partition>', 'name of the partition')
-    .argument('<consumer>', 'name of the consumer')
+  consumerCommand('reset')
     .description('move a consumer to the start, the end or a time')
     .addOption(
       new Option('--to <place>', 'where it continues: start, end (or now), a time, or an age such as 2h')
@@ -35,9 +35,7 @@ export function addConsumerCommands(program: Command): void {
       exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
     );
 
-  clusterCommand(consumers, 'restrict')
-    .argument('<partition>', 'name of the partition')
-    .argument('<consumer>', 'name of the consumer')
+  consumerCommand('restrict')
     .argument('<tokens...>', 'ids or names of the tokens')
     .description('let only these tokens (IDs or names), and the cluster secret, run a consumer')
     .addHelpText('after', examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e'))
@@ -47,9 +45,7 @@ export function addConsumerCommands(program: Command): void {
       ),
     );
 
-  clusterCommand(consumers, 'unrestrict')
-    .argument('<partition>', 'name of the partition')
-    .argument('<consumer>', 'name of the consumer')
+  consumerCommand('unrestrict')
     .description('let a consumer belong to the next token that runs it')
     .addHelpText('after', examples('mendlog consumers unrestrict logs billing'))
     .action((partition, name, options) =>
@@ -58,9 +54,7 @@ export function addConsumerCommands(program: Command): void {
       ),
     );
 
-  clusterCommand(consumers, 'remove')
-    .argument('<partition>', 'name of the partition')
-    .argument('<consumer>', 'name of the consumer')
+  consumerCommand('remove')
     .description('forget a consumer that is not active')
     .addHelpText('after', examples('mendlog consumers remove logs billing'))
     .action((partition, name, options) =>

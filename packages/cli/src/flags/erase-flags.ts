@@ -1,6 +1,6 @@
 /** The flags of `erase` and `wipe`. */
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples } from './shared-flags.ts';
 import { durationMs } from './value-parsers.ts';
 
 export function addEraseCommands(program: Command): void {
@@ -46,11 +46,7 @@ export function addEraseCommands(program: Command): void {
         "mendlog erase 'logs*' '*hunter2*' --backups ./backups --yes",
       ),
     )
-    .action((names, filter, options) =>
-      exec(async (signal) =>
-        (await import('../operating/erase.ts')).runErase({ names, filter }, options, signal),
-      ),
-    );
+    .action(clusterAction(async () => (await import('../operating/erase.ts')).runErase));
 
   clusterCommand(program, 'wipe')
     .description(
@@ -58,7 +54,5 @@ export function addEraseCommands(program: Command): void {
     )
     .addOption(wait())
     .addHelpText('after', examples('mendlog wipe', 'mendlog wipe --wait 10m'))
-    .action((options) =>
-      exec(async (signal) => (await import('../operating/wipe.ts')).runWipe(options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/wipe.ts')).runWipe));
 }

@@ -1,7 +1,7 @@
 /** Defines `mendlog inspect`. */
 import type { Command } from 'commander';
 import { withLogFormat } from './log-format-flags.ts';
-import { clusterCommand, examples, exec, multiline } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples, multiline } from './shared-flags.ts';
 import { integerFrom } from './value-parsers.ts';
 
 export function addInspectCommand(program: Command): void {
@@ -21,7 +21,5 @@ export function addInspectCommand(program: Command): void {
       'after',
       examples('mendlog inspect app.log', "mendlog inspect logs --time-layout '%d/%m/%Y %H:%M:%S'"),
     )
-    .action((source, options) =>
-      exec(async (signal) => (await import('../inspect/inspect.ts')).runInspect(source, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../inspect/inspect.ts')).runInspect));
 }

@@ -1,6 +1,6 @@
 /** Defines `mendlog cluster` and its subcommands. */
 import type { Command } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples, exec } from './shared-flags.ts';
 import { byteCount, integerFrom } from './value-parsers.ts';
 
 const commands = async () => await import('../operating/membership.ts');
@@ -22,7 +22,7 @@ export function addMembershipCommands(program: Command): void {
   clusterCommand(cluster, 'status', { isDefault: true })
     .description('list the members, the nodes that wait to be added, and the change in progress (default)')
     .addHelpText('after', examples('mendlog cluster status'))
-    .action((options) => exec(async (signal) => (await commands()).runMembers(options, signal)));
+    .action(clusterAction(async () => (await commands()).runMembers));
 
   change('add', 'add nodes that were started with serve --join')
     .argument('<node...>', 'ids of the nodes')
@@ -65,7 +65,7 @@ export function addMembershipCommands(program: Command): void {
   clusterCommand(cluster, 'abort')
     .description('abort the change in progress, and return to the old members')
     .addHelpText('after', examples('mendlog cluster abort || mendlog cluster status'))
-    .action((options) => exec(async (signal) => (await commands()).runAbort(options, signal)));
+    .action(clusterAction(async () => (await commands()).runAbort));
 
   clusterCommand(cluster, 'proof')
     .description('print the bearer token that stands for the cluster secret, for changes over REST and tRPC')

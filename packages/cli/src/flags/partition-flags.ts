@@ -3,7 +3,7 @@
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { type Command, Option } from 'commander';
 import { withLogFormat } from './log-format-flags.ts';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples, partitionCommand } from './shared-flags.ts';
 import { byteCount, durationMs, integerFrom } from './value-parsers.ts';
 
 export function addPartitionCommands(program: Command): void {
@@ -13,23 +13,20 @@ export function addPartitionCommands(program: Command): void {
   clusterCommand(partitions, 'list', { isDefault: true })
     .description('list all partitions (default)')
     .addHelpText('after', examples('mendlog partitions'))
-    .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
+    .action(clusterAction(async () => (await commands()).runList));
 
-  clusterCommand(partitions, 'show')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(partitions, 'show')
     .description('show a partition and its options')
     .addHelpText('after', examples('mendlog partitions show logs --json'))
-    .action((name, options) => exec(async (signal) => (await commands()).runShow(name, options, signal)));
+    .action(clusterAction(async () => (await commands()).runShow));
 
-  withSettings(clusterCommand(partitions, 'create'))
-    .argument('<partition>', 'name of the partition')
+  withSettings(partitionCommand(partitions, 'create'))
     .description('create a partition with options (otherwise the first write creates it)')
     .option('--replicas <n>', 'replication factor (cannot be changed later)', integerFrom(1, 100))
     .addHelpText('after', examples('mendlog partitions create audit --max-age 90d'))
-    .action((name, options) => exec(async (signal) => (await commands()).runCreate(name, options, signal)));
+    .action(clusterAction(async () => (await commands()).runCreate));
 
-  withSettings(clusterCommand(partitions, 'update'))
-    .argument('<partition>', 'name of the partition')
+  withSettings(partitionCommand(partitions, 'update'))
     .description('change some options of a partition, and keep the others')
     .option('--no-consistency', "use the cluster's default level")
     .option('--no-max-age', 'remove the age limit')
@@ -50,23 +47,19 @@ export function addPartitionCommands(program: Command): void {
       'do not ask before records are deleted, or a retention rule starts or stops applying',
     )
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
-    .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
+    .action(clusterAction(async () => (await commands()).runUpdate));
 
-  clusterCommand(partitions, 'trim')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(partitions, 'trim')
     .argument('<id>', 'id or version of the last record to delete')
     .description('delete records up to and including <id> on all nodes')
     .addHelpText('after', examples('mendlog partitions trim logs 1'))
-    .action((name, id, options) =>
-      exec(async (signal) => (await commands()).runTrim(name, id, options, signal)),
-    );
+    .action(clusterAction(async () => (await commands()).runTrim));
 
-  clusterCommand(partitions, 'drop')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(partitions, 'drop')
     .description('delete a partition, with its records and options, on all nodes')
     .option('-y, --yes', 'skip the confirmation prompt')
     .addHelpText('after', examples('mendlog partitions drop audit --yes'))
-    .action((name, options) => exec(async (signal) => (await commands()).runDrop(name, options, signal)));
+    .action(clusterAction(async () => (await commands()).runDrop));
 }
 
 function withSettings(command: Command): Command {

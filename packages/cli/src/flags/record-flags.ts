@@ -4,12 +4,14 @@ import { LIMITS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
 import { VALUE_FORMATS } from '../records/value-format.ts';
 import {
+  clusterAction,
   clusterCommand,
   examples,
   exec,
   field,
   multiline,
   outputFormat,
+  partitionCommand,
   readLevel,
   writeLevel,
 } from './shared-flags.ts';
@@ -18,8 +20,7 @@ import { integerFrom, pastTimeMs, tailStart } from './value-parsers.ts';
 const CONDITION_NOTE = '(serial partitions only; exits with 5 if false)';
 
 export function addWriteCommands(program: Command): void {
-  clusterCommand(program, 'append')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'append')
     .argument('[value...]', 'one value per record (default: read stdin)')
     .description(
       'append the given values, or one record per line of stdin (UTF-8, UTF-16 with a BOM, or gzip)',
@@ -45,12 +46,9 @@ export function addWriteCommands(program: Command): void {
         'gzip <app.log | mendlog append logs --keep-going --multiline auto',
       ),
     )
-    .action((name, values, options) =>
-      exec(async (signal) => (await import('../records/append.ts')).runAppend(name, values, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/append.ts')).runAppend));
 
-  clusterCommand(program, 'put')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'put')
     .argument('<key>', 'key of the record')
     .argument('[value]', 'value to store (default: read stdin)')
     .description('set a key to the given value, or to the contents of stdin')
@@ -68,36 +66,27 @@ export function addWriteCommands(program: Command): void {
       ),
     );
 
-  clusterCommand(program, 'delete')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'delete')
     .argument('<key>', 'key of the record')
     .description('delete a key')
     .addOption(ifAbsentOption())
     .addOption(ifVersionOption())
     .addOption(writeLevel())
     .addHelpText('after', examples('mendlog delete settings size'))
-    .action((name, key, options) =>
-      exec(async (signal) =>
-        (await import('../records/put-delete.ts')).runDelete(name, key, options, signal),
-      ),
-    );
+    .action(clusterAction(async () => (await import('../records/put-delete.ts')).runDelete));
 }
 
 export function addReadCommands(program: Command): void {
-  clusterCommand(program, 'get')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'get')
     .argument('<key>', 'key of the record')
     .description('print the current record for a key')
     .option('--raw', 'print only the value, unquoted')
     .addOption(outputFormat())
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog get settings colour --raw'))
-    .action((name, key, options) =>
-      exec(async (signal) => (await import('../records/read-get.ts')).runGet(name, key, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/read-get.ts')).runGet));
 
-  clusterCommand(program, 'keys')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'keys')
     .description('print the live keys with their values, in key order')
     .option('--prefix <text>', 'only keys that begin with this text')
     .option('--after <key>', 'begin after this key')
@@ -106,24 +95,18 @@ export function addReadCommands(program: Command): void {
     .addOption(outputFormat())
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog keys settings --prefix col'))
-    .action((name, options) =>
-      exec(async (signal) => (await import('../records/keys.ts')).runKeys(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/keys.ts')).runKeys));
 
-  clusterCommand(program, 'read')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'read')
     .argument('<id>', 'id or version of the record')
     .description('print one record, by its id or version')
     .option('--raw', 'print only the value, unquoted')
     .addOption(outputFormat())
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog read logs 1'))
-    .action((name, id, options) =>
-      exec(async (signal) => (await import('../records/read-get.ts')).runRead(name, id, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/read-get.ts')).runRead));
 
-  clusterCommand(program, 'scan')
-    .argument('<partition>', 'name of the partition')
+  partitionCommand(program, 'scan')
     .description('print a range of records in version order')
     .option('--from <id>', 'first record: id or version')
     .option('--to <id>', 'last record: id or version')
@@ -142,9 +125,7 @@ export function addReadCommands(program: Command): void {
       'after',
       examples('mendlog scan logs --from-time 15m', 'mendlog scan logs --json --limit 100 | head -n 1'),
     )
-    .action((name, options) =>
-      exec(async (signal) => (await import('../records/scan.ts')).runScan(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/scan.ts')).runScan));
 
   clusterCommand(program, 'tail')
     .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
@@ -160,17 +141,13 @@ export function addReadCommands(program: Command): void {
     .option('--raw', 'print only the values, unquoted')
     .addOption(outputFormat())
     .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs', "mendlog tail 'log*'"))
-    .action((name, options) =>
-      exec(async (signal) => (await import('../records/tail.ts')).runTail(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/tail.ts')).runTail));
 
   clusterCommand(program, 'head')
     .argument('<partition>', 'name of the partition, which ends in @serial')
     .description('print the highest counter of a serial partition, for append --if-head')
     .addHelpText('after', examples('mendlog head ledger@serial'))
-    .action((name, options) =>
-      exec(async (signal) => (await import('../records/head.ts')).runHead(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../records/head.ts')).runHead));
 }
 
 function formatOption(): Option {

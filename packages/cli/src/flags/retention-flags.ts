@@ -1,7 +1,7 @@
 /** Defines `mendlog retention`. */
 
 import type { Command } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples } from './shared-flags.ts';
 import { byteCount, durationMs } from './value-parsers.ts';
 
 export function addRetentionCommands(program: Command): void {
@@ -16,21 +16,17 @@ export function addRetentionCommands(program: Command): void {
   clusterCommand(retention, 'list', { isDefault: true })
     .description('list the retention rules (default)')
     .addHelpText('after', examples('mendlog retention'))
-    .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
+    .action(clusterAction(async () => (await commands()).runList));
 
   changing('set')
     .description('create or replace the rule for existing and future partitions')
     .option('--max-age <duration>', 'delete records older than this, such as 12h or 14d', durationMs)
     .option('--max-total <bytes>', 'compressed size of all these partitions together, such as 50G', byteCount)
     .addHelpText('after', examples("mendlog retention set 'app*' --max-age 14d --max-total 50G --yes"))
-    .action((pattern, options) =>
-      exec(async (signal) => (await commands()).runSet(pattern, options, signal)),
-    );
+    .action(clusterAction(async () => (await commands()).runSet));
 
   changing('remove')
     .description('remove a rule; a broader rule then applies to its partitions')
     .addHelpText('after', examples("mendlog retention remove 'app*' --yes"))
-    .action((pattern, options) =>
-      exec(async (signal) => (await commands()).runRemove(pattern, options, signal)),
-    );
+    .action(clusterAction(async () => (await commands()).runRemove));
 }

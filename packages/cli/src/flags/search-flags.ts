@@ -1,7 +1,7 @@
 /** Defines `mendlog query` and `mendlog alert`. */
 
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, readLevel } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples, readLevel } from './shared-flags.ts';
 import { durationMs, integerFrom, pastTimeMs } from './value-parsers.ts';
 
 export function addSearchCommands(program: Command): void {
@@ -63,9 +63,7 @@ function addQuery(program: Command): void {
         "mendlog query '*' '_level:>=warn | patterns'",
       ),
     )
-    .action((names, query, options) =>
-      exec(async (signal) => (await import('../search/query.ts')).runQuery(names, query, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../search/query.ts')).runQuery));
 }
 
 function addAlert(program: Command): void {
@@ -96,7 +94,5 @@ function addAlert(program: Command): void {
     .option('--once', 'check once and exit; the webhook is then optional')
     .addOption(readLevel())
     .addHelpText('after', examples("mendlog alert logs '_level:>=error' --over 5m --above 10 --once"))
-    .action((names, query, options) =>
-      exec(async (signal) => (await import('../alert/alert.ts')).runAlert(names, query, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../alert/alert.ts')).runAlert));
 }

@@ -2,7 +2,7 @@
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
 import { type Command, Help, Option } from 'commander';
 import { exitStatusOf } from '../common/exit-status.ts';
-import { type CommandRun, run } from '../common/run-command.ts';
+import { type CommandRun, lazyAction, run } from '../common/run-command.ts';
 import { namingTokenSource } from '../connection/token-variable.ts';
 import { addedField, listed, regularExpression } from './value-parsers.ts';
 
@@ -18,6 +18,11 @@ export const CONFIG = [
 export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
   const command = how.isDefault ? defaultCommand(program, name) : program.command(name);
   return withCluster(command).option('--json', 'print one JSON object per line');
+}
+
+/** Adds a cluster command whose first argument is the name of a partition. */
+export function partitionCommand(program: Command, name: string): Command {
+  return clusterCommand(program, name).argument('<partition>', 'name of the partition');
 }
 
 /** Adds the command that a group runs if none is named. The group then accepts its options, so its help lists them. */
@@ -53,6 +58,11 @@ export function exec(command: CommandRun): Promise<void> {
     statusOf: exitStatusOf,
     unreadStatus: 0,
   });
+}
+
+/** Like lazyAction(), for a cluster command. */
+export function clusterAction(load: Parameters<typeof lazyAction>[0]): ReturnType<typeof lazyAction> {
+  return lazyAction(load, exec);
 }
 
 export function outputFormat(): Option {

@@ -2,7 +2,7 @@
 
 import { JOB_STATUSES } from '@mendlog/core/repair';
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples, exec } from './shared-flags.ts';
 import { byteCount, integerFrom, pastTimeMs } from './value-parsers.ts';
 
 export function addStatusAndRepairCommands(program: Command): void {
@@ -10,9 +10,7 @@ export function addStatusAndRepairCommands(program: Command): void {
     .description('show the health of the cluster and its nodes')
     .option('--disk', 'show only the free space of each node and the size of each partition')
     .addHelpText('after', examples('mendlog status', 'mendlog status --cluster http://127.0.0.1:8080 --json'))
-    .action((options) =>
-      exec(async (signal) => (await import('../operating/status.ts')).runStatus(options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/status.ts')).runStatus));
 
   addJobCommands(program);
 
@@ -43,33 +41,25 @@ export function addStatusAndRepairCommands(program: Command): void {
         'mendlog verify --status',
       ),
     )
-    .action((name, options) =>
-      exec(async (signal) => (await import('../operating/verify.ts')).runVerify(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/verify.ts')).runVerify));
 
   const losses = program.command('losses').description('list and acknowledge losses of data');
   clusterCommand(losses, 'list', { isDefault: true })
     .description('list what is lost, with its partitions, IDs and times (default)')
     .option('--all', 'include the losses that were acknowledged, and the damage that was repaired')
     .addHelpText('after', examples('mendlog losses', 'mendlog losses --all --json'))
-    .action((options) =>
-      exec(async (signal) => (await import('../operating/losses.ts')).runLosses(options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/losses.ts')).runLosses));
   clusterCommand(losses, 'acknowledge')
     .argument('<id>', 'ID of the loss')
     .description('accept a loss, so that status and verify stop reporting it; this changes no data')
     .addHelpText('after', examples('mendlog losses acknowledge 5c1e09a7'))
-    .action((id, options) =>
-      exec(async (signal) => (await import('../operating/losses.ts')).runAcknowledge(id, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/losses.ts')).runAcknowledge));
 
   clusterCommand(program, 'repair')
     .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('compare the replicas of one or all partitions and copy missing records')
     .addHelpText('after', examples('mendlog repair', 'mendlog repair logs'))
-    .action((name, options) =>
-      exec(async (signal) => (await import('../operating/repair.ts')).runRepair(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/repair.ts')).runRepair));
 
   clusterCommand(program, 'healing')
     .description('show or change the rate limit of hint replay and repairs')
@@ -83,9 +73,7 @@ export function addStatusAndRepairCommands(program: Command): void {
       'after',
       examples('mendlog healing', 'mendlog healing --rate 20M', 'mendlog healing --reset'),
     )
-    .action((options) =>
-      exec(async (signal) => (await import('../operating/healing.ts')).runHealing(options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/healing.ts')).runHealing));
 
   clusterCommand(program, 'history')
     .argument('[partition]', 'name of a partition (default: all partitions)')
@@ -94,16 +82,12 @@ export function addStatusAndRepairCommands(program: Command): void {
     .option('--limit <n>', 'maximum number of incidents', integerFrom(1, 1000), 50)
     .option('--entries', 'list what each node recorded during these incidents')
     .addHelpText('after', examples('mendlog history --since 12h', 'mendlog history logs --entries'))
-    .action((name, options) =>
-      exec(async (signal) => (await import('../operating/history.ts')).runHistory(name, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/history.ts')).runHistory));
 
   clusterCommand(program, 'hints')
     .description('count pending hints (writes queued for unreachable nodes)')
     .addHelpText('after', examples('mendlog hints'))
-    .action((options) =>
-      exec(async (signal) => (await import('../operating/hints.ts')).runHints(options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../operating/hints.ts')).runHints));
 }
 
 /** Defines `mendlog jobs`. */
@@ -116,7 +100,7 @@ function addJobCommands(program: Command): void {
     .addOption(new Option('--status <status>', 'filter by status').choices(JOB_STATUSES))
     .option('--limit <n>', 'maximum number of jobs', integerFrom(1, 1000), 20)
     .addHelpText('after', examples('mendlog jobs --status RUNNING', 'mendlog jobs --status FAILED'))
-    .action((options) => exec(async (signal) => (await commands()).runJobs(options, signal)));
+    .action(clusterAction(async () => (await commands()).runJobs));
 
   const addPause = (action: 'pause' | 'resume'): Command =>
     clusterCommand(jobs, action)
@@ -132,6 +116,6 @@ function addJobCommands(program: Command): void {
     .argument('<job>', 'ID of the job')
     .description('cancel a pending or running job')
     .addHelpText('after', examples('mendlog jobs cancel 28d1604a-0df6-4f83-816d-7cedcf5b0683'))
-    .action((jobId, options) => exec(async (signal) => (await commands()).runCancel(jobId, options, signal)));
+    .action(clusterAction(async () => (await commands()).runCancel));
   addPause('resume');
 }

@@ -1,7 +1,7 @@
 /** Defines `mendlog token`. */
 
 import type { Command } from 'commander';
-import { clusterCommand, examples, exec } from './shared-flags.ts';
+import { clusterAction, clusterCommand, examples } from './shared-flags.ts';
 import { durationMs, listed } from './value-parsers.ts';
 
 export function addTokenCommands(program: Command): void {
@@ -36,16 +36,16 @@ export function addTokenCommands(program: Command): void {
         'mendlog token create --name shipper --append logs',
       ),
     )
-    .action((options) => exec(async (signal) => (await commands()).runCreate(options, signal)));
+    .action(clusterAction(async () => (await commands()).runCreate));
 
   clusterCommand(tokens, 'list', { isDefault: true })
     .description('list the tokens that you can revoke (default)')
     .addHelpText('after', examples('mendlog token'))
-    .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
+    .action(clusterAction(async () => (await commands()).runList));
 
   clusterCommand(tokens, 'revoke')
     .argument('<token>', 'id or name of the token')
     .description('revoke a token by id or name, and all tokens created with it')
     .addHelpText('after', examples('mendlog token revoke shipper'))
-    .action((id, options) => exec(async (signal) => (await commands()).runRevoke(id, options, signal)));
+    .action(clusterAction(async () => (await commands()).runRevoke));
 }

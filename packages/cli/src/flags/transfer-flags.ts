@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import { run } from '../common/run-command.ts';
-import { CONFIG, defaultCommand, exec, SECRET_FILE, withCluster } from './shared-flags.ts';
+import { lazyAction, run } from '../common/run-command.ts';
+import { CONFIG, clusterAction, defaultCommand, exec, SECRET_FILE, withCluster } from './shared-flags.ts';
 import { durationMs, integerFrom, listed } from './value-parsers.ts';
 
 const BACKUP = [
@@ -33,6 +33,7 @@ function clusterFromEnvironment(directory: 'data' | 'to'): (command: Command) =>
 
 export function addTransferCommands(program: Command): void {
   const online = async () => await import('../transfer/cluster-backup.ts');
+  const offline = async () => await import('../transfer/node-backup.ts');
 
   program
     .command('backup')
@@ -55,7 +56,7 @@ export function addTransferCommands(program: Command): void {
       if (options.cluster !== undefined)
         return exec(async (signal) => (await online()).runClusterBackup(options, signal));
       if (isS3(options.to)) command.error('a backup to S3 needs --cluster');
-      return run(async (signal) => await (await import('../transfer/backup.ts')).runBackup(options, signal));
+      return run(async (signal) => (await offline()).runBackup(options, signal));
     });
 
   const backups = program.command('backups').description('list and prune the backups of a cluster');
@@ -63,9 +64,7 @@ export function addTransferCommands(program: Command): void {
     .description('list the backups in a location, oldest first (default)')
     .requiredOption(...FROM)
     .option('--json', 'print one JSON object per line')
-    .action((options) =>
-      exec(async (signal) => (await import('../transfer/backups.ts')).runListBackups(options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../transfer/backups.ts')).runListBackups));
   backups
     .command('prune')
     .description('verify the newest complete backup, then delete old backups and unused chunks')
@@ -73,9 +72,7 @@ export function addTransferCommands(program: Command): void {
     .requiredOption('--keep <n>', 'number of complete backups to keep', integerFrom(1, 999_999))
     .option('--dry-run', 'show what would be deleted, and delete nothing')
     .option('-y, --yes', 'do not ask for confirmation')
-    .action((options) =>
-      run(async (signal) => (await import('../transfer/backups.ts')).runPruneBackups(options, signal)),
-    );
+    .action(lazyAction(async () => (await import('../transfer/backups.ts')).runPruneBackups));
 
   program
     .command('verify-backup')
@@ -87,8 +84,8 @@ export function addTransferCommands(program: Command): void {
     .action((dir, options) =>
       run(async (signal) =>
         isClusterBackup(dir) || options.backup !== undefined
-          ? await (await online()).runVerifyClusterBackup(dir, options, signal)
-          : await (await import('../transfer/verify-backup.ts')).runVerifyBackup(dir, options, signal),
+          ? (await online()).runVerifyClusterBackup(dir, options, signal)
+          : (await offline()).runVerifyBackup(dir, options, signal),
       ),
     );
 
@@ -138,9 +135,7 @@ export function addTransferCommands(program: Command): void {
       if (isClusterBackup(dir) || options.partition !== undefined)
         command.error('a backup of a cluster is restored with --cluster <url>');
       if (options.to === undefined) command.error("required option '--to <dir>' not specified");
-      return run(
-        async (signal) => await (await import('../transfer/restore.ts')).runRestore(dir, options, signal),
-      );
+      return run(async (signal) => (await offline()).runRestore(dir, options, signal));
     });
 
   program
@@ -162,8 +157,8 @@ export function addTransferCommands(program: Command): void {
     .action((options, command: Command) => {
       if (isS3(options.to ?? ''))
         command.error('an export is written to a file or stdout: for S3, use mirror or backup');
-      return (options.cluster ? exec : run)(
-        async (signal) => await (await import('../transfer/export.ts')).runExport(options, signal),
+      return (options.cluster ? exec : run)(async (signal) =>
+        (await import('../transfer/export.ts')).runExport(options, signal),
       );
     });
 
@@ -201,8 +196,8 @@ export function addTransferCommands(program: Command): void {
         command.error('an import from S3 needs --cluster');
       if (options.cluster !== undefined && MIRRORED_FILE.test(file ?? ''))
         command.error('this is one file of a mirror: name its folder instead');
-      return (options.cluster ? exec : run)(
-        async (signal) => await (await import('../transfer/import.ts')).runImport(file, options, signal),
+      return (options.cluster ? exec : run)(async (signal) =>
+        (await import('../transfer/import.ts')).runImport(file, options, signal),
       );
     });
 
@@ -226,9 +221,7 @@ export function addTransferCommands(program: Command): void {
         'SCRAM-SHA-512',
       ]),
     )
-    .action((names, options) =>
-      exec(async (signal) => (await import('../transfer/mirror.ts')).runMirror(names, options, signal)),
-    );
+    .action(clusterAction(async () => (await import('../transfer/mirror.ts')).runMirror));
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Parses sampled records as a query would, and summarizes their formats, times, levels and fields. */
-import { encodeFrame, packItems, VERSION_LOWEST } from '@mendlog/core';
 import {
   BUILT_IN_FIELDS,
   type CompiledPlan,
@@ -10,6 +9,7 @@ import {
   reportingFormat,
   timeZoneNamed,
 } from '@mendlog/query';
+import { matcherInput } from '../records/matcher-input.ts';
 import type { SampledRecord } from './samples.ts';
 
 const FIELDS_MAX = 200;
@@ -74,9 +74,7 @@ function readerOf(plan: CompiledPlan, reading: Reading): (record: SampledRecord)
   const reporting = { ...reading, format: reportingFormat(format) };
   const [utc, elsewhere] = ['UTC', '+00:01'].map((zone) => plan.on('', { ...timeZoneNamed(zone), format }));
   return ({ at, value, timeMs }) => {
-    const frames = packItems('', [
-      encodeFrame({ version: { ...VERSION_LOWEST, counter: 1 }, timeMs, value }),
-    ]);
+    const frames = matcherInput([{ value, timeMs }]);
     const { _fit, _format, ...row } = plan.rows(frames, reporting).rows[0] ?? {};
     // Parse the time with two default zones. If the results are equal, the record states its own zone.
     const stated = utc?.match(frames).timesMs[0] === elsewhere?.match(frames).timesMs[0] ? 'zoned' : 'local';

@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@mendlog/node/free-ports';
 import { unlessAborted } from '../common/signals.ts';
-import { ClusterProcesses, findFreeBasePort } from '../local-cluster/cluster-processes.ts';
+import { CLUSTER_PORTS, ClusterProcesses } from '../local-cluster/cluster-processes.ts';
 import { GatewayApi } from '../local-cluster/gateway-api.ts';
 import { createPatientClient } from '../local-cluster/write-tracker.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
@@ -16,7 +17,7 @@ export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
   printer.say('Mendlog: an integration test on a temporary cluster.');
   const steps = new Steps(printer);
   const startedMs = performance.now();
-  const basePort = await unlessAborted(signal, findFreeBasePort());
+  const basePort = await unlessAborted(signal, freePort(CLUSTER_PORTS));
   const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-'));
   // Use a separate working directory and no MENDLOG_ variables, so local settings cannot affect the test.
   const cluster = new ClusterProcesses({

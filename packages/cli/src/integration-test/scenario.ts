@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
+import { forEachConcurrently } from '@mendlog/core';
 import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.ts';
 import type { GatewayApi } from '../local-cluster/gateway-api.ts';
 import { type Lines, WriteTracker } from '../local-cluster/write-tracker.ts';
@@ -73,7 +74,10 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
     const partition = byPartition[0]?.[0] ?? '';
     // Leave the rest to anti-entropy. Read every third record: every second hint may have been dropped.
     const versions = [...written.acknowledgedIn(partition).keys()].filter((_, i) => i % 3 === 0);
-    const repaired = await countRepairs(api, partition, versions);
+    let repaired = 0;
+    await forEachConcurrently(versions, READS_AT_ONCE, async (version) => {
+      if (await api.readRepairs(partition, version)) repaired++;
+    });
     const left = await api.missingOn(VICTIM);
     const read = `${versions.length} records of ${partition} read`;
     must(repaired > 0, `${read}, none repaired, ${left} still missing`);
@@ -111,20 +115,6 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
     await cluster.stop();
     return await compareReplicas(dataDir, written);
   });
-}
-
-async function countRepairs(
-  api: GatewayApi,
-  partition: string,
-  versions: readonly string[],
-): Promise<number> {
-  let repaired = 0;
-  const open = versions.values();
-  const readers = Array.from({ length: READS_AT_ONCE }, async () => {
-    for (const version of open) if (await api.readRepairs(partition, version)) repaired++;
-  });
-  await Promise.all(readers);
-  return repaired;
 }
 
 async function equalRoot(api: GatewayApi): Promise<string> {

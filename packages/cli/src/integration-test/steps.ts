@@ -10,25 +10,21 @@ export function must(holds: boolean, wrong: string): void {
 }
 
 export class Steps {
+  passed = 0;
   readonly #printer: MessagePrinter;
-  #passed = 0;
 
   constructor(printer: MessagePrinter) {
     this.#printer = printer;
-  }
-
-  get passed(): number {
-    return this.#passed;
   }
 
   /** Runs a step. The action returns a description of what it measured. */
   async step(name: string, action: () => Promise<string>): Promise<void> {
     const startedMs = performance.now();
     const took = () => `${((performance.now() - startedMs) / 1000).toFixed(2)} s`;
-    const number = this.#passed + 1;
+    const number = this.passed + 1;
     try {
       const measured = await action();
-      this.#passed++;
+      this.passed++;
       this.#printer.say(`ok    ${number}. ${name}: ${measured} (${took()})`);
     } catch (thrown) {
       const failure = thrown instanceof StepFailed ? thrown : toMendlogError(thrown);

@@ -4,17 +4,14 @@ import { codeOf, MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import type { LatencyHistogram, LatencySummary } from '@mendlog/node/latency-histogram';
 import { readConfig } from '../common/config.ts';
-import { connectTo, localUrls, tokenOf } from '../connection/connect-cluster.ts';
+import { type ClusterOptions, connectTo, localUrls, tokenOf } from '../connection/connect-cluster.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
 import { Load, type LoadOptions } from './load.ts';
 
-export interface LoadTestOptions extends LoadOptions {
+export interface LoadTestOptions extends LoadOptions, Omit<ClusterOptions, 'cluster'> {
   readonly seconds: number;
   readonly consistency: ConsistencyLevel;
   readonly basePort?: number;
-  readonly secretFile?: string;
-  readonly config?: string;
-  readonly json?: boolean;
 }
 
 interface CallResult {

@@ -9,7 +9,7 @@ import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { Supervisor } from '@mendlog/node';
-import { freePort, unusablePort } from '@mendlog/node/free-ports';
+import { unusablePort } from '@mendlog/node/free-ports';
 import { MAIN } from '../main-file.ts';
 import { controlNodes } from './node-control.ts';
 
@@ -22,7 +22,7 @@ const ERROR_TAIL_CHARS = 4000;
 const STORE_BYTES_MIN = 2 * 1024 * 1024;
 
 /** The gateway's main port, one port per node, and four more gateway ports. */
-const CLUSTER_PORTS = 8;
+export const CLUSTER_PORTS = 8;
 export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 export type NodeId = (typeof NODE_IDS)[number];
 
@@ -208,11 +208,6 @@ function silentExit(ending: string | number | null, dataDir: string): string {
   } catch {
     return exited;
   }
-}
-
-/** Returns the first of eight consecutive ports that are currently free. */
-export function findFreeBasePort(): Promise<number> {
-  return freePort(CLUSTER_PORTS);
 }
 
 /** Rejects with BAD_CONFIG, naming the port, if any of the cluster's eight ports is in use. */

@@ -40,7 +40,7 @@ export class GatewayApi {
   async waitForStableHints(): Promise<number> {
     let before = -1;
     return await this.#until('the hints to be counted', async () => {
-      const { pending } = await this.hintStats();
+      const { pending } = await this.#request<HintStats>('GET', '/api/hints/stats');
       const stable = pending === before;
       before = pending;
       return stable ? pending : undefined;
@@ -54,10 +54,6 @@ export class GatewayApi {
       onProgress(stats.pending);
       return stats.pending === 0 ? stats : undefined;
     });
-  }
-
-  async hintStats(): Promise<HintStats> {
-    return await this.#request<HintStats>('GET', '/api/hints/stats');
   }
 
   async dropHints(target: string, fraction: number): Promise<number> {

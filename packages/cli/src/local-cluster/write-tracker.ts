@@ -41,17 +41,13 @@ export interface Comparison {
 }
 
 export class WriteTracker {
+  acknowledged = 0;
   /** Per partition, acknowledged lines by version. */
-  readonly #acknowledged = new Map<string, Map<string, Uint8Array>>();
+  readonly #lines = new Map<string, Map<string, Uint8Array>>();
   readonly #client: Client;
-  #acknowledgedCount = 0;
 
   constructor(client: Client) {
     this.#client = client;
-  }
-
-  get acknowledged(): number {
-    return this.#acknowledgedCount;
   }
 
   /** Concurrently appends each file's lines between the fractions `from` and `to`. */
@@ -84,7 +80,7 @@ export class WriteTracker {
 
   /** Acknowledged lines of a partition, by version. */
   acknowledgedIn(partition: string): ReadonlyMap<string, Uint8Array> {
-    return this.#acknowledged.get(partition) ?? new Map();
+    return this.#lines.get(partition) ?? new Map();
   }
 
   /** Reads all partitions, by default with the client that wrote them, and compares them with the writes. */
@@ -93,7 +89,7 @@ export class WriteTracker {
     let missing = 0;
     let altered = 0;
     let unexpected = 0;
-    for (const [partition, expected] of this.#acknowledged) {
+    for (const [partition, expected] of this.#lines) {
       const open = new Map(expected);
       for await (const { version, value } of client.partition(partition, { codec: bytesCodec }).scan()) {
         onProgress(++read);
@@ -111,7 +107,7 @@ export class WriteTracker {
     const { version } = await sendWithRetries(RETRIES, () =>
       this.#client.partition(partition, { codec: bytesCodec }).append(line),
     );
-    this.#acknowledged.getOrInsertComputed(partition, () => new Map()).set(version, line);
-    this.#acknowledgedCount++;
+    this.#lines.getOrInsertComputed(partition, () => new Map()).set(version, line);
+    this.acknowledged++;
   }
 }

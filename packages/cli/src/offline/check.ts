@@ -5,7 +5,7 @@ import { isOpenLoss } from '@mendlog/core/repair';
 import type { IntegrityFinding } from '@mendlog/storage';
 import { bytesInWords, counted } from '../terminal/format-numbers.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
-import { type FolderOptions, openStoppedNode, warnOfSetAsideStores } from './stopped-node.ts';
+import { type FolderOptions, openStoppedNode, warn, warnOfSetAsideStores } from './stopped-node.ts';
 
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;
@@ -22,7 +22,7 @@ export async function runCheck(
   await using node = await openStoppedNode({ ...options, signal }, (what) => atOpening.push(what));
   warnOfSetAsideStores(node);
   if (options.partitions === true) {
-    for (const what of atOpening) process.stderr.write(`mendlog: ${what}\n`);
+    for (const what of atOpening) warn(what);
     for (const { partition, records } of node.store.partitions())
       if (records > 0) process.stdout.write(`${partition}\n`);
     return 0;
@@ -55,12 +55,10 @@ export async function runCheck(
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
   for (const path of node.store.integrity.missingFiles(node.store.integrity.damagedBlocks()))
-    process.stderr.write(
-      `mendlog: ${path} is missing or truncated on ${node.nodeId}: put it back if you have it\n`,
-    );
+    warn(`${path} is missing or truncated on ${node.nodeId}: put it back if you have it`);
   if (counts.record > 0)
-    process.stderr.write(
-      'mendlog: if there is no other replica, restore a backup to another directory, and copy the partition from there with mendlog export and mendlog import\n',
+    warn(
+      'if there is no other replica, restore a backup to another directory, and copy the partition from there with mendlog export and mendlog import',
     );
   return 1;
 }

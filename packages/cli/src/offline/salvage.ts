@@ -14,7 +14,7 @@ const RESERVED_PREFIX = '__mendlog.';
 export async function runSalvage(
   options: FolderOptions & { readonly to: string },
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const { dataDir, nodeId, kernel, secret } = storeOptionsOf(options);
   const { path: to } = new TargetDirectory(options.to);
   const scratch = join(to, 'unfinished');
@@ -31,7 +31,6 @@ export async function runSalvage(
       throw new MendlogError('NOT_FOUND', [`${dataDir} has no intact records`, ...flaws].join('; '));
     if (flaws.length > 0)
       throw new MendlogError('LOG_DAMAGED', `the exports are written, but ${flaws.join('; ')}`);
-    return 0;
   } finally {
     await target.close();
     await rm(scratch, { recursive: true, force: true });

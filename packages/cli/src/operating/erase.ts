@@ -44,12 +44,13 @@ const QUERY_TIMEOUT_MS = 300_000;
 const FILTER_BYTES_MAX = 64 * 1024;
 
 export async function runErase(
-  given: Arguments,
+  names: string | undefined,
+  filter: string | undefined,
   options: EraseCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
   const { backups, json } = options;
-  const target = await targetOf(given, options, signal);
+  const target = await targetOf({ names, filter }, options, signal);
   await using cluster = await connectCluster(options, signal, { timeoutMs: QUERY_TIMEOUT_MS });
   if (backups !== undefined) await checkBackups(cluster.client, { ...options, backups }, signal);
   const matches = await target.preview(cluster.client, signal);

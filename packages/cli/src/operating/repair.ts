@@ -32,12 +32,8 @@ export async function runRepair(
       : [await restCall<Triggered>(`${cluster.url}${TRIGGER}`, call)];
   const jobIds = new Set(responses.flatMap((response) => response.jobIds));
   const allJobs = async (): Promise<ShownJob[]> => {
-    const jobs: ShownJob[] = [];
-    for await (const page of cursorPages((cursor) =>
-      client.cluster.jobs({ limit: PAGE_JOBS, cursor, signal }),
-    ))
-      jobs.push(...page.jobs);
-    return jobs;
+    const pages = cursorPages((cursor) => client.cluster.jobs({ limit: PAGE_JOBS, cursor, signal }));
+    return (await Array.fromAsync(pages)).flatMap(({ jobs }) => jobs);
   };
   const ended = await waitForJobs(jobIds, { allJobs, signal });
   const records = ended.reduce((sum, { recordsRepaired }) => sum + recordsRepaired, 0);

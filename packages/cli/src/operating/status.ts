@@ -6,6 +6,7 @@ import { TRY_AGAIN } from '../common/exit-status.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { restCall } from '../connection/rest-call.ts';
 import { counted, shownUrl } from '../terminal/format-numbers.ts';
+import { say } from '../terminal/standard-error.ts';
 import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
 import { safeText } from '../terminal/terminal-text.ts';
 import { warnOfLosses } from './losses.ts';
@@ -41,18 +42,17 @@ export async function runStatus(
     warnOfTokens(nodes);
     for (const { id, refusedCallers } of nodes) warnOfRefusals(id, refusedCallers);
     warnOfRefusals('the gateway', health.refusedAtGateway);
-    for (const { summary, advice } of health.limits ?? [])
-      process.stderr.write(`${safeText(`${summary}; ${advice}`)}\n`);
+    for (const { summary, advice } of health.limits ?? []) say(safeText(`${summary}; ${advice}`));
     for (const { task, error } of health.failingGatewayTasks ?? [])
-      process.stderr.write(`the gateway's task ${task} keeps failing: ${error}\n`);
+      say(`the gateway's task ${task} keeps failing: ${error}`);
     // The node list needs credentials, and the token derived from the secret is never sent to a remote host without
     // TLS.
     if (nodes.length === 0)
-      process.stderr.write(`${health.status}; to list the nodes, use HTTPS or run this command on a node\n`);
+      say(`${health.status}; to list the nodes, use HTTPS or run this command on a node`);
     else if (process.stdout.isTTY) {
       process.stdout.write('\n');
       await printDisks(url, { partitionsMax: PARTITIONS_SHOWN }, signal).catch((thrown: unknown) =>
-        process.stderr.write(`the disk usage is unknown: ${messageOf(thrown)}\n`),
+        say(`the disk usage is unknown: ${messageOf(thrown)}`),
       );
     }
   }
@@ -60,9 +60,9 @@ export async function runStatus(
 }
 
 function warnOfTokens(nodes: readonly NodeHealth[]): void {
-  const warn = (count: number, problem: string, named: readonly string[]): boolean =>
-    process.stderr.write(
-      `${counted(count, 'token')} ${problem}: ${safeText(named.join(', '))}; replace each, and revoke the old one\n`,
+  const warn = (count: number, problem: string, named: readonly string[]): void =>
+    say(
+      `${counted(count, 'token')} ${problem}: ${safeText(named.join(', '))}; replace each, and revoke the old one`,
     );
   const [expiring] = nodes.flatMap(({ expiringTokens }) => expiringTokens ?? []);
   if (expiring !== undefined)
@@ -85,7 +85,7 @@ function warnOfRefusals(where: string, refused: NodeHealth['refusedCallers']): v
   const { count, address, advice } = refused;
   const from = address === undefined ? '' : `, the last from ${address}`;
   const line = `${where} has refused ${counted(count, 'call')} without a token or HTTPS${from}; ${advice}`;
-  process.stderr.write(`${safeText(line)}\n`);
+  say(safeText(line));
 }
 
 const COLUMNS = {

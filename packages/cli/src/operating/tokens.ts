@@ -1,6 +1,6 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
 
-import type { RevokedToken, Token } from '@mendlog/client';
+import type { CreateTokenOptions, RevokedToken, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS, UNNAMED_TOKEN } from '@mendlog/core/cluster';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
@@ -9,16 +9,8 @@ import { say } from '../terminal/standard-error.ts';
 import { printRows } from '../terminal/table.ts';
 import { safeJson } from '../terminal/terminal-text.ts';
 
-export interface CreateCommandOptions extends ClusterOptions {
+export interface CreateCommandOptions extends ClusterOptions, Omit<CreateTokenOptions, 'expiresAt'> {
   readonly name?: string;
-  readonly read?: readonly string[];
-  readonly append?: readonly string[];
-  readonly put?: readonly string[];
-  readonly delete?: readonly string[];
-  readonly administer?: readonly string[];
-  readonly observe?: boolean;
-  readonly operate?: boolean;
-  readonly prefix?: string;
   /** Lifetime in milliseconds. */
   readonly expires?: number;
   readonly keep?: string;

@@ -54,52 +54,30 @@ export interface LineAppenderOptions {
 export class LineAppender {
   /** What messages call the parts of the input. */
   unit: 'line' | 'element' = 'line';
+  /** Lines of the input that were passed to `append()`. */
+  lines = 0;
+  /** Lines that the cluster has acknowledged. */
+  written = 0;
+  /** Number of records whose outcome is unknown. */
+  inDoubt = 0;
+  /** The earliest failed line. Once all appends have settled, every line before it is written. */
+  failed: FailedLine | undefined;
   readonly #target: BatchTarget;
-  readonly #format: ValueFormat;
-  readonly #fields: AddedFields | undefined;
+  readonly #options: LineAppenderOptions;
   readonly #batches: Batch[] = [];
-  readonly #onEnough: (() => void) | undefined;
-  readonly #onInvalid: LineAppenderOptions['onInvalid'];
-  #written = 0;
-  #lines = 0;
-  #inDoubt = 0;
-  #failed: FailedLine | undefined;
   #isSending = false;
   #isStopped = false;
   #drainTimer: NodeJS.Timeout | undefined;
   #isOver = false;
   #waiting: { readonly until: () => boolean; readonly resolve: () => void } | undefined;
 
-  constructor(target: BatchTarget, { format, field, onEnough, onInvalid }: LineAppenderOptions) {
+  constructor(target: BatchTarget, options: LineAppenderOptions) {
     this.#target = target;
-    this.#format = format;
-    this.#fields = field;
-    this.#onEnough = onEnough;
-    this.#onInvalid = onInvalid;
-  }
-
-  /** Lines of the input that were passed to `append()`. */
-  get lines(): number {
-    return this.#lines;
-  }
-
-  /** Lines that the cluster has acknowledged. */
-  get written(): number {
-    return this.#written;
-  }
-
-  /** Number of records whose outcome is unknown. */
-  get inDoubt(): number {
-    return this.#inDoubt;
-  }
-
-  /** The earliest failed line. Once all appends have settled, every line before it is written. */
-  get failed(): FailedLine | undefined {
-    return this.#failed;
+    this.#options = options;
   }
 
   get mayProceed(): boolean {
-    return this.#failed === undefined && !this.#isStopped;
+    return this.failed === undefined && !this.#isStopped;
   }
 
   /** Stops retrying, and waits at most DRAIN_MS for in-flight appends. */
@@ -111,15 +89,15 @@ export class LineAppender {
       this.#wakeWaiter();
     }, DRAIN_MS);
     this.#wakeWaiter();
-    if (wasRunning) this.#onEnough?.();
+    if (wasRunning) this.#options.onEnough?.();
   }
 
   /** Queues a line as one record. `lineCount` is the number of input lines that were joined into it. */
   append(line: Uint8Array, lineCount = 1): void {
     if (!this.mayProceed) return;
-    const number = this.#lines + 1;
-    this.#lines += lineCount;
-    if (this.#format !== 'bytes' && isBlank(line)) return;
+    const number = this.lines + 1;
+    this.lines += lineCount;
+    if (this.#options.format !== 'bytes' && isBlank(line)) return;
     const value = this.#valueOf(line, number);
     if (value === undefined) return;
     const last = this.#batches.at(-1);
@@ -148,11 +126,12 @@ export class LineAppender {
   }
 
   #valueOf(line: Uint8Array, number: number): Uint8Array | undefined {
+    const { format, field, onInvalid } = this.#options;
     try {
-      return storedValue(line, this.#format, this.#fields);
+      return storedValue(line, format, field);
     } catch (thrown) {
-      if (this.#onInvalid === undefined) this.#fail({ number, isInvalid: true }, thrown);
-      return this.#onInvalid?.(line, number);
+      if (onInvalid === undefined) this.#fail({ number, isInvalid: true }, thrown);
+      return onInvalid?.(line, number);
     }
   }
 
@@ -178,22 +157,22 @@ export class LineAppender {
       failedMs ??= performance.now();
       return { ...BUDGET, isExpired: this.#isStopped || performance.now() - failedMs >= RETRY_WINDOW_MS };
     };
-    this.#inDoubt = values.length;
+    this.inDoubt = values.length;
     try {
       await this.#target.append(values, { backoff: PAUSE, budgetAfter });
     } catch (thrown) {
-      if (!isOutcomeUnknown(toMendlogError(thrown))) this.#inDoubt = 0;
+      if (!isOutcomeUnknown(toMendlogError(thrown))) this.inDoubt = 0;
       throw thrown;
     }
-    this.#inDoubt = 0;
-    this.#written += values.length;
+    this.inDoubt = 0;
+    this.written += values.length;
   }
 
   #fail(line: Omit<FailedLine, 'error'>, thrown: unknown): void {
     const wasRunning = this.mayProceed;
-    if (this.#failed === undefined || line.number < this.#failed.number)
-      this.#failed = { ...line, error: toMendlogError(thrown) };
-    if (wasRunning) this.#onEnough?.();
+    if (this.failed === undefined || line.number < this.failed.number)
+      this.failed = { ...line, error: toMendlogError(thrown) };
+    if (wasRunning) this.#options.onEnough?.();
   }
 
   #wakeWaiter(): void {

@@ -1,10 +1,10 @@
 /** Finds a line's level and request with the reader that queries use, so that joining and querying agree about them. */
-import { encodeFrame, LIMITS, type PackedGroup, packItems, VERSION_LOWEST } from '@mendlog/core';
+import { LIMITS, type PackedGroup } from '@mendlog/core';
 import { type CompiledQuery, LEVELS, planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { matcherInput } from './matcher-input.ts';
 
 export const WARN_RANK: number = LEVELS.indexOf('warn') + 1;
-const VERSION = { ...VERSION_LOWEST, counter: 1 };
 
 /**
  * Matches a line of words, and captures the first. With no time, bracket, object or column, such a line has no header
@@ -45,7 +45,7 @@ function readRank(line: string): number {
 
 function framesOf(line: string): PackedGroup {
   const value = Buffer.from(line).subarray(0, LIMITS.valueBytesMax);
-  return packItems('', [encodeFrame({ version: VERSION, timeMs: 0, value })]);
+  return matcherInput([{ value, timeMs: 0 }]);
 }
 
 function compile(filter: string): CompiledQuery {

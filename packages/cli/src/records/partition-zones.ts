@@ -4,17 +4,11 @@
  * That also moves its stored records, so the node agrees only if their write times confirm the zone.
  */
 import type { NodePool } from '@mendlog/client/internal';
-import {
-  encodeFrame,
-  lruCache,
-  MendlogError,
-  packItems,
-  toMendlogError,
-  VERSION_LOWEST,
-} from '@mendlog/core';
+import { lruCache, MendlogError, toMendlogError } from '@mendlog/core';
 import { compareZones, type readingOf, type ZoneComparison } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { warn } from '../terminal/standard-error.ts';
+import { matcherInput } from './matcher-input.ts';
 
 type Options = Parameters<typeof readingOf>[0];
 
@@ -25,7 +19,6 @@ const UTC = 'UTC';
 const NOWHERE = '+00:01';
 const SAMPLE_RECORDS = 64;
 const PARTITIONS_MAX = 10_000;
-const VERSION = { ...VERSION_LOWEST, counter: 1 };
 
 interface Known {
   /** Undefined if the partition does not exist. */
@@ -152,6 +145,6 @@ function compare(
 ): ZoneComparison | undefined {
   if ((options.timeZone ?? UTC) === timeZone) return undefined;
   const timeMs = Date.now();
-  const frames = values.map((value) => encodeFrame({ version: VERSION, timeMs, value }));
-  return compareZones(loadMatcher(), packItems('', frames), options, timeZone);
+  const frames = matcherInput(values.map((value) => ({ value, timeMs })));
+  return compareZones(loadMatcher(), frames, options, timeZone);
 }

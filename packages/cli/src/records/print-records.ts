@@ -36,33 +36,45 @@ export interface RecordFormat {
   readonly labelsValues?: boolean;
 }
 
-export class RecordPrinter {
-  readonly #lines: OutputLines;
-  readonly #lineOf: (record: PrintedRecord) => string | Uint8Array;
+interface PrintOptions extends RecordFormat {
+  readonly signal: AbortSignal;
+  readonly onProgress?: (count: number) => void;
+}
 
-  constructor({ json = false, raw = false, format, labelsValues }: RecordFormat, signal: AbortSignal) {
-    this.#lines = new OutputLines(signal);
-    const { isTTY } = process.stdout;
-    const alone =
-      (shown: (value: Uint8Array) => string | Uint8Array) =>
-      ({ partition, value = NO_VALUE }: PrintedRecord) =>
-        labelsValues
-          ? Buffer.concat([`${partition}\t`, shown(value)].map((part) => Buffer.from(part)))
-          : shown(value);
-    if (json) this.#lineOf = jsonLine;
-    else if (format === 'bytes') this.#lineOf = alone((value) => (isTTY ? storedForPerson(value) : value));
-    else if (raw)
-      this.#lineOf = alone((value) => (isTTY ? valueForPerson(lineIn(value) ?? value) : rawValue(value)));
-    else this.#lineOf = isTTY ? lineForPerson : tabbedLine;
+/** Prints records, and resolves to their number. */
+export async function printRecords(
+  records: AsyncIterable<PrintedRecord> | Iterable<PrintedRecord>,
+  { signal, onProgress, ...format }: PrintOptions,
+): Promise<number> {
+  const lines = new OutputLines(signal);
+  const lineOf = lineFormatter(format);
+  let count = 0;
+  for await (const record of records) {
+    await lines.add(lineOf(record));
+    count++;
+    onProgress?.(count);
   }
+  await lines.end();
+  return count;
+}
 
-  async print(record: PrintedRecord): Promise<void> {
-    await this.#lines.add(this.#lineOf(record));
-  }
-
-  async end(): Promise<void> {
-    await this.#lines.end();
-  }
+export function lineFormatter({
+  json,
+  raw,
+  format,
+  labelsValues,
+}: RecordFormat): (record: PrintedRecord) => string | Uint8Array {
+  const { isTTY } = process.stdout;
+  const alone =
+    (shown: (value: Uint8Array) => string | Uint8Array) =>
+    ({ partition, value = NO_VALUE }: PrintedRecord) =>
+      labelsValues
+        ? Buffer.concat([`${partition}\t`, shown(value)].map((part) => Buffer.from(part)))
+        : shown(value);
+  if (json) return jsonLine;
+  if (format === 'bytes') return alone((value) => (isTTY ? storedForPerson(value) : value));
+  if (raw) return alone((value) => (isTTY ? valueForPerson(lineIn(value) ?? value) : rawValue(value)));
+  return isTTY ? lineForPerson : tabbedLine;
 }
 
 const NO_VALUE = new Uint8Array(0);

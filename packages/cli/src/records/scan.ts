@@ -1,38 +1,27 @@
 /** `mendlog scan`: prints a range of records. */
 import { fstatSync } from 'node:fs';
-import { bytesCodec, type Partition } from '@mendlog/client';
-import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { bytesCodec, type Partition, type ScanOptions } from '@mendlog/client';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { requirePartition } from '../connection/require-partition.ts';
 import { Progress } from '../terminal/progress.ts';
-import { type RecordFormat, RecordPrinter } from './print-records.ts';
+import { printRecords, type RecordFormat } from './print-records.ts';
 
-export interface ScanCommandOptions extends ClusterOptions, RecordFormat {
-  readonly from?: string;
-  readonly to?: string;
+export interface ScanCommandOptions extends ClusterOptions, RecordFormat, ScanOptions {
   readonly fromTime?: number;
   readonly toTime?: number;
-  readonly limit?: number;
-  readonly reverse?: boolean;
-  readonly consistency?: ConsistencyLevel;
 }
 
 export async function runScan(name: string, options: ScanCommandOptions, signal: AbortSignal): Promise<void> {
   const { from, to, fromTime: fromTimeMs, toTime: toTimeMs, limit, reverse, consistency } = options;
   await using cluster = await connectCluster(options, signal);
-  const lines = new RecordPrinter(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   const range = { from, to, fromTimeMs, toTimeMs, limit, reverse, consistency, signal };
   // Output redirected to a file would otherwise show no sign of progress.
   using progress = fstatSync(1).isFile() ? new Progress('records') : undefined;
   const total = progress?.isShown ? await expectedCount(partition, options, signal) : undefined;
-  let count = 0;
-  for await (const record of partition.scan(range)) {
-    await lines.print(record);
-    count++;
+  const onProgress = (count: number) =>
     progress?.show(count, total === undefined ? undefined : count / total);
-  }
-  await lines.end();
+  const count = await printRecords(partition.scan(range), { ...options, signal, onProgress });
   if (count === 0) await requirePartition(partition, signal);
 }
 

@@ -3,9 +3,10 @@
 import { bytesCodec, type Client } from '@mendlog/client';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
+import { OutputLines } from '../terminal/output-lines.ts';
 import { say } from '../terminal/standard-error.ts';
 import { newRecords, onlyName } from './new-records.ts';
-import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.ts';
+import { lineFormatter, type PrintedRecord, type RecordFormat } from './print-records.ts';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly lines: number;
@@ -24,9 +25,10 @@ export async function runTail(
   const isOne = name !== undefined;
   await using cluster = await connectCluster(options, signal);
   const { client } = cluster;
-  const lines = new RecordPrinter({ ...options, labelsValues: !isOne }, signal);
+  const lines = new OutputLines(signal);
+  const lineOf = lineFormatter({ ...options, labelsValues: !isOne });
   const print = (record: PrintedRecord, resumeAt: string) =>
-    lines.print({ ...record, partition: isOne ? undefined : record.partition, resumeAt });
+    lines.add(lineOf({ ...record, partition: isOne ? undefined : record.partition, resumeAt }));
   const tail = follow ? newRecords(client, patterns, { from, signal }) : [];
   const printed = new Set<string>();
   if (from === undefined) {

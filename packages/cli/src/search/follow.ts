@@ -4,9 +4,9 @@
  * deliver is printed once.
  */
 import type { Client } from '@mendlog/client';
-import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { cachedReadings, planQuery, type QueryRow } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { matcherInput } from '../records/matcher-input.ts';
 import { newRecords } from '../records/new-records.ts';
 import type { PrintedRecord } from '../records/print-records.ts';
 import { warn } from '../terminal/standard-error.ts';
@@ -63,8 +63,8 @@ export async function* follow<Item>(
   for await (const record of tail) {
     const { partition, value, timeMs, version } = record;
     if (value === undefined || inHistory.has(`${partition} ${version}`)) continue;
-    const frame = encodeFrame({ version: { ...VERSION_LOWEST, ...parseRecordId(version) }, timeMs, value });
-    const [frames, reading] = [packItems(partition, [frame]), await readingOf(partition)];
+    const frames = matcherInput([{ value, timeMs, version }], partition);
+    const reading = await readingOf(partition);
     const [eventTimeMs] = plan.on(partition, reading).match(frames, { window }).timesMs;
     if (eventTimeMs === undefined) continue;
     const row = () => plan.rows(frames, reading).rows[0];

@@ -18,7 +18,7 @@ import {
   withTimesIn,
 } from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
-import { type PrintedRecord, RecordPrinter } from '../records/print-records.ts';
+import { type PrintedRecord, printRecords } from '../records/print-records.ts';
 import { warn } from '../terminal/standard-error.ts';
 import { type FollowOptions, follow } from './follow.ts';
 import { expectPartitions, patternsOf } from './partition-argument.ts';
@@ -64,8 +64,9 @@ export async function runQuery(
     throw new MendlogError('BAD_REQUEST', '--format bytes cannot be used with --json');
   const patterns = patternsOf(names, typed);
   await using cluster = await connectCluster(options, signal, { consistency });
+  const { client } = cluster;
 
-  async function* pages(client: Client, total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
+  async function* pages(total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
     const warnings = new PageWarnings();
     let cursor: string | undefined;
     for (let left = total ?? Number.POSITIVE_INFINITY; left > 0;) {
@@ -90,14 +91,11 @@ export async function runQuery(
     warnings.end();
   }
 
-  const { client } = cluster;
   const search = { patterns, query, fromTimeMs, limit, signal };
   if (format !== undefined) {
-    const printer = new RecordPrinter(format === 'bytes' ? { format } : { json }, signal);
     const range = { fromTimeMs, toTimeMs, consistency, signal };
-    for await (const hit of storedRecords(client, { ...search, isFollowing }, range))
-      await printer.print(hit);
-    await printer.end();
+    const hits = storedRecords(client, { ...search, isFollowing }, range);
+    await printRecords(hits, format === 'bytes' ? { format, signal } : { json, signal });
     return;
   }
   const extracted = pipeline.pipes.flatMap(addedFields).filter((name) => name !== '*');
@@ -105,9 +103,7 @@ export async function runQuery(
     { ...options, columns, extracted, removed, hasContext: paging?.context !== undefined },
     signal,
   );
-  const batches = options.follow
-    ? followRows(client, search, (total) => pages(client, total))
-    : pages(client, limit);
+  const batches = options.follow ? followRows(client, search, pages) : pages(limit);
   if (options.csv && !options.follow) await lines.printWhole(batches);
   else for await (const rows of batches) await lines.print(rows);
   await lines.end();

@@ -9,21 +9,16 @@ import { untilStopped } from '../common/signals.ts';
 import { shownUrl } from '../terminal/format-numbers.ts';
 import { processLog } from './log.ts';
 import { promptExit } from './prompt-exit.ts';
+import type { GatewayCommandOptions } from './run-gateway.ts';
 
-export interface ServeOptions {
+export interface ServeOptions extends Omit<GatewayCommandOptions, 'listen'> {
   readonly id?: string;
   readonly data?: string;
   readonly listen?: string;
   readonly advertise?: string;
   readonly zone?: string;
   readonly join?: readonly string[];
-  /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
-  readonly peer?: readonly string[];
-  readonly secretFile?: string;
-  readonly previousSecretFile?: string;
-  readonly config?: string;
   readonly recover?: boolean;
-  readonly stopWithStdin?: boolean;
 }
 
 export async function runServe(options: ServeOptions, signal: AbortSignal): Promise<void> {

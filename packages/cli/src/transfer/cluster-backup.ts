@@ -1,8 +1,8 @@
 /** `mendlog backup --cluster` and `mendlog restore --cluster`, and `mendlog verify-backup` of their backups. */
-import type { ClusterBackupOptions } from '@mendlog/transfer';
 import {
   type BackupSummary,
   backupCluster,
+  type ClusterBackupOptions,
   restoreCluster,
   restorePartition,
   type TransferProgress,

@@ -18,21 +18,28 @@ export interface ExportCommandOptions extends FolderOptions, Pick<ClusterOptions
   readonly allowIncomplete?: boolean;
 }
 
-type Lines = (
-  onProgress: (records: number) => void,
-  onWarning: (warning: string) => void,
-) => AsyncIterable<string>;
-
-export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<void> {
   const { partition, to = '-', allowIncomplete } = options;
+  const printer = new MessagePrinter(process.stderr);
+  let records = 0;
+  const onProgress = (count: number): void => {
+    records = count;
+    printer.progress(`${counted(count, 'record')} of ${partition}`);
+  };
+  async function writeAll(lines: AsyncIterable<string>): Promise<void> {
+    await writingTo(to, signal, async (write) => {
+      for await (const chunk of lines) {
+        signal.throwIfAborted();
+        await write(chunk);
+      }
+    });
+    printer.say(`${counted(records, 'record')} of ${partition} exported`);
+  }
+
   if (options.cluster !== undefined) {
     await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
-    const writing = writeAll(
-      (onProgress, onWarning) =>
-        exportFromCluster(cluster.client, partition, { signal, onProgress, onWarning }),
-      options,
-      signal,
-    );
+    const onWarning = (warning: string) => printer.say(`warning: ${warning}`);
+    const writing = writeAll(exportFromCluster(cluster.client, partition, { signal, onProgress, onWarning }));
     if (to === '-') return await writing;
     return await writing.catch(ifInterrupted(signal, `${to} is incomplete: delete it and export again`));
   }
@@ -44,33 +51,5 @@ export async function runExport(options: ExportCommandOptions, signal: AbortSign
       `records of ${partition} may be in ${join(node.dataDir, damaged)}, which was set aside as damaged: run mendlog salvage on it, and export the rest with --allow-incomplete`,
     );
   warnOfSetAsideStores(node);
-  return await writeAll(
-    (onProgress) => exportPartition(node.store, partition, { allowIncomplete, onProgress }),
-    options,
-    signal,
-  );
-}
-
-async function writeAll(
-  linesOf: Lines,
-  { partition, to }: ExportCommandOptions,
-  signal: AbortSignal,
-): Promise<number> {
-  const printer = new MessagePrinter(process.stderr);
-  let records = 0;
-  const lines = linesOf(
-    (count) => {
-      records = count;
-      printer.progress(`${counted(count, 'record')} of ${partition}`);
-    },
-    (warning) => printer.say(`warning: ${warning}`),
-  );
-  await writingTo(to, signal, async (write) => {
-    for await (const chunk of lines) {
-      signal.throwIfAborted();
-      await write(chunk);
-    }
-  });
-  printer.say(`${counted(records, 'record')} of ${partition} exported`);
-  return 0;
+  await writeAll(exportPartition(node.store, partition, { allowIncomplete, onProgress }));
 }

@@ -4,7 +4,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { importArchive, importIntoCluster, savedReceipts } from '@mendlog/transfer';
-import { type ImportResult, importPartition } from '@mendlog/transfer/offline';
+import { type ImportOptions, type ImportResult, importPartition } from '@mendlog/transfer/offline';
 import { whyUnreadable } from '../common/file-errors.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.ts';
@@ -13,13 +13,10 @@ import { MessagePrinter } from '../terminal/message-printer.ts';
 import { warn } from '../terminal/standard-error.ts';
 import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.ts';
 
-export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
-  readonly partition?: string;
-  readonly into?: string;
-  readonly overwrite?: boolean;
-  readonly allowExpired?: boolean;
-  readonly keepOptions?: boolean;
-  readonly retention?: boolean;
+export interface ImportCommandOptions
+  extends FolderOptions,
+    Pick<ClusterOptions, 'cluster'>,
+    Omit<ImportOptions, 'receipts' | 'onProgress'> {
   readonly backups?: string;
 }
 

@@ -27,7 +27,7 @@ export async function runMirror(
   patterns: string,
   options: MirrorCommandOptions,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<void> {
   const { to, name, batchWait: batchWaitMs, deadLetter } = options;
   if (to.startsWith('s3://') && (options.tls || options.sasl))
     throw new MendlogError(
@@ -78,7 +78,6 @@ export async function runMirror(
     throw new MendlogError(cause.code, message, { cause, details: cause.details });
   });
   printer.say(`${counted(total, 'record')} mirrored`);
-  return 0;
 }
 
 async function unmatched(

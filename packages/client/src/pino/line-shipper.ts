@@ -177,13 +177,9 @@ export class LineShipper {
     this.#isFindingTenant = true;
     const tenant = await findTenant().catch(() => undefined);
     this.#isFindingTenant = false;
-    if (tenant === undefined || this.#isClosed) return this.#wake();
+    if (tenant === undefined || this.#isClosed) return this.#waiters.check();
     spool.setTenant(tenant);
     this.#adopt();
-    this.#wake();
-  }
-
-  #wake(): void {
     this.#waiters.check();
   }
 
@@ -191,7 +187,7 @@ export class LineShipper {
   budgetAfter(error: MendlogError): AppendBudget {
     if (this.#isClosed) return { ...BUDGET, isExpired: true };
     this.#reportFailure(error);
-    this.#wake();
+    this.#waiters.check();
     return BUDGET;
   }
 
@@ -251,7 +247,7 @@ export class LineShipper {
       const [batch] = this.#buffer;
       if (batch === undefined) break;
       await this.#send(batch);
-      this.#wake();
+      this.#waiters.check();
       failures = this.#failure === undefined ? 0 : failures + 1;
       if (failures > 0) await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
       else if (this.#dropped > this.#droppedReported && this.#mayWarn('total')) this.#reportDropped();

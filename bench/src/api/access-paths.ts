@@ -184,8 +184,5 @@ async function closedLoop(call: () => Promise<unknown>, { outstanding, seconds }
   const startedMs = performance.now();
   setTimeout(() => loop.stop(), seconds * 1000);
   await loop.run();
-  return {
-    perSecond: (loop.latencies.count * 1000) / (performance.now() - startedMs),
-    failed: [...loop.errors.values()].reduce((sum, count) => sum + count, 0),
-  };
+  return { perSecond: (loop.latencies.count * 1000) / (performance.now() - startedMs), failed: loop.failed };
 }

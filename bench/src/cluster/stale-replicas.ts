@@ -15,63 +15,46 @@ import { PeerStores } from './peer-stores.ts';
 /** Above the counters of everything that the benchmark has put before. */
 const COUNTER_FIRST = 1_000_000;
 
-export interface StaleReplicasOptions {
-  /** URL by node id: all of them are replicas of every partition. */
-  readonly urls: Readonly<Record<string, string>>;
-  readonly value: Uint8Array;
-}
-
-export class StaleReplicas implements Disposable {
-  readonly #stores: PeerStores;
+/** All nodes must be replicas of every partition. */
+export class StaleReplicas extends PeerStores {
   readonly #value: Uint8Array;
   readonly #origin = originFromBits(BigInt(process.hrtime.bigint()));
   #counter = COUNTER_FIRST;
   #turn = 0;
 
-  constructor({ urls, value }: StaleReplicasOptions) {
+  constructor(urls: Readonly<Record<string, string>>, value: Uint8Array) {
+    super(urls);
     this.#value = value;
-    this.#stores = new PeerStores(urls);
-  }
-
-  /** Rejects with UNREACHABLE. */
-  async open(): Promise<void> {
-    await this.#stores.open();
   }
 
   /** Resolves when all replicas but one hold a newer record of the key. */
   async leaveOneBehind(partition: string, key: string): Promise<void> {
-    await this.#stores.storeWithout(this.#nextStale(partition), this.#newer(partition, key));
+    await this.storeWithout(this.#nextStale(partition), this.#newer(partition, key));
   }
 
   /** Resolves when no two replicas hold the same record of the key, so that any quorum finds a stale one. */
   async makeAllDiffer(partition: string, key: string): Promise<void> {
     const stale = this.#nextStale(partition);
     const storeOn = (nodeId: string) =>
-      this.#stores.callsOf(nodeId).peer.store.mutate({ packed: encodePacked([this.#newer(partition, key)]) });
-    await Promise.all(this.#stores.nodeIds.filter((nodeId) => nodeId !== stale).map(storeOn));
+      this.callsOf(nodeId).peer.store.mutate({ packed: encodePacked([this.#newer(partition, key)]) });
+    await Promise.all(this.nodeIds.filter((nodeId) => nodeId !== stale).map(storeOn));
   }
 
   /** Whether the newest records of a partition still differ on all replicas. */
   async allDiffer(partition: string): Promise<boolean> {
     const responses = await Promise.all(
-      this.#stores.nodeIds.map((nodeId) =>
-        this.#stores.callsOf(nodeId).peer.heads.query({ partitions: [partition] }),
-      ),
+      this.nodeIds.map((nodeId) => this.callsOf(nodeId).peer.heads.query({ partitions: [partition] })),
     );
     return new Set(responses.map(({ heads }) => heads[0])).size === responses.length;
   }
 
   #nextStale(partition: string): string | undefined {
-    const { nodeIds } = this.#stores;
+    const { nodeIds } = this;
     return preferenceList(partition, nodeIds, nodeIds.length).primaries[this.#turn++ % 2];
   }
 
   #newer(partition: string, key: string): PackedGroup {
     const version = { counter: this.#counter++, origin: this.#origin };
     return packItems(partition, [encodeFrame({ version, timeMs: Date.now(), key, value: this.#value })]);
-  }
-
-  [Symbol.dispose](): void {
-    this.#stores[Symbol.dispose]();
   }
 }

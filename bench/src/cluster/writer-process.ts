@@ -4,7 +4,7 @@
  */
 import { ClosedLoop } from '../load/closed-loop.ts';
 import { LoadClients } from '../load/load-clients.ts';
-import { modeNamed } from '../load/modes.ts';
+import { beginMode } from '../load/modes.ts';
 import { importMendlog } from './checkout.ts';
 import type { WriterLoad, WriterReport } from './writer-processes.ts';
 
@@ -12,7 +12,8 @@ const REPORT_MS = 50;
 
 process.once('disconnect', () => process.exit());
 const load: WriterLoad = JSON.parse(process.argv[2] ?? '{}');
-const call = await modeNamed(load.mode).begin(
+const call = await beginMode(
+  load.mode,
   new LoadClients(await importMendlog(process.argv[3]), load.urls, load),
 );
 

@@ -5,9 +5,9 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { Child } from '@mendlog/testing/child';
 import type { Run } from '../harness/run.ts';
+import { Loop } from '../load/loop.ts';
 import type { TimeSlot } from '../load/time-slots.ts';
 import { THIS_CHECKOUT } from './checkout.ts';
 
@@ -28,9 +28,7 @@ export interface WriterReport {
   readonly errors: readonly (readonly [code: string, count: number])[];
 }
 
-export class WriterProcesses implements AsyncDisposable {
-  readonly latencies = new LatencyHistogram();
-  readonly errors = new Map<string, number>();
+export class WriterProcesses extends Loop implements AsyncDisposable {
   readonly #children: Child[];
   readonly #signal: AbortSignal;
 
@@ -40,6 +38,7 @@ export class WriterProcesses implements AsyncDisposable {
     load: WriterLoad,
     { count, checkout = THIS_CHECKOUT }: { count: number; checkout?: string | undefined },
   ) {
+    super();
     this.#signal = run.signal;
     this.#children = Array.from({ length: count }, (_, i) => {
       const share: WriterLoad = { ...load, outstanding: Math.floor((load.outstanding + i) / count) };
@@ -48,15 +47,12 @@ export class WriterProcesses implements AsyncDisposable {
         detached: true,
         serialization: 'advanced',
       });
+      if (child.pid !== undefined) this.pids.push(child.pid);
       child.on('message', (report: WriterReport) => this.#record(report));
       return new Child(child).onLost(() =>
         run.stopping.abort(new Error('a writer process exited unexpectedly')),
       );
     });
-  }
-
-  get pids(): number[] {
-    return this.#children.flatMap((child) => child.process.pid ?? []);
   }
 
   /** Resolves when every process has started its loop. */
@@ -69,13 +65,7 @@ export class WriterProcesses implements AsyncDisposable {
     await Promise.all(this.#children.map(({ exited }) => exited));
   }
 
-  /** Discards the counts from the warm-up. */
-  forget(): void {
-    this.latencies.clear();
-    this.errors.clear();
-  }
-
-  stop(): void {
+  override stop(): void {
     for (const child of this.#children) void child.stop('SIGTERM');
   }
 
@@ -86,6 +76,6 @@ export class WriterProcesses implements AsyncDisposable {
 
   #record({ latenciesMs, errors }: WriterReport): void {
     for (const latencyMs of latenciesMs) this.latencies.record(latencyMs);
-    for (const [code, count] of errors) this.errors.set(code, (this.errors.get(code) ?? 0) + count);
+    for (const [code, count] of errors) this.countErrors(code, count);
   }
 }

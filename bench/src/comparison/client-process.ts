@@ -5,13 +5,15 @@ import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { ClosedLoop } from '../load/closed-loop.ts';
 import { OpenLoop } from '../load/open-loop.ts';
 import type { Order } from './client.ts';
+import { randomValues } from './random-values.ts';
 import type { Counted } from './results.ts';
 import type { Target, Write } from './system.ts';
 import { SYSTEMS } from './systems/all.ts';
 
 const target: Target = JSON.parse(process.argv[3] ?? '{}');
 const drivers = SYSTEMS.flatMap((system) => [system, system.conditional]);
-const connected = await drivers.find((driver) => driver?.id === process.argv[2])?.connect?.(target);
+const driver = drivers.find((one) => one?.id === process.argv[2]);
+const connected = await driver?.connect?.(target, randomValues(target.valueBytes));
 if (connected === undefined) throw new TypeError(`${process.argv[2]} has no Node.js client`);
 let written = 0;
 while (written < target.partitions) await connected(written++);
@@ -40,5 +42,5 @@ async function measure(write: Write, { load, settlingMs, windowMs }: Order): Pro
   const [p50Ms, p99Ms] = [latencies.quantileMs(0.5), latencies.quantileMs(0.99)];
   loop.stop();
   await running;
-  return { perSecond, p50Ms, p99Ms, errors: [...loop.errors.values()].reduce((sum, n) => sum + n, 0) };
+  return { perSecond, p50Ms, p99Ms, errors: loop.failed };
 }

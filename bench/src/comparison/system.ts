@@ -46,7 +46,7 @@ export interface System {
   /** Resolves to the addresses for its clients when all replicas take writes. */
   start(site: Site): Promise<readonly string[]>;
   /** Runs in a process of its own, whose end closes the connections. */
-  connect?(target: Target): Promise<Write>;
+  connect?(target: Target, nextValue: () => Buffer): Promise<Write>;
   /** What differs when the writes are conditional updates, if the system is measured with them. */
   readonly conditional?: Pick<System, 'id' | 'connect'> & Partial<Pick<System, 'name' | 'clients' | 'start'>>;
 }

@@ -2,7 +2,6 @@
 import type { Site, System, Write } from '../comparison/system.ts';
 
 export const WRITE_INTERVAL_MS = 10;
-export const VALUE_BYTES = 256;
 /** For the other systems' clients. Later writes do not wait for it. */
 export const WRITE_TIMEOUT_MS = 1000;
 
@@ -17,7 +16,7 @@ export interface Contender {
   /** Resolves to the number of the server that leads the writes. Rejects unless the cluster is complete. */
   leader(addresses: readonly string[]): Promise<number>;
   /** Runs in a process of its own, whose end closes the connections. */
-  connect(addresses: readonly string[]): Promise<Write>;
+  connect(addresses: readonly string[], nextValue: () => Buffer): Promise<Write>;
 }
 
 export const WRITTEN_IN_GO = 'Go programs bypass the C library, in which the fault is injected';

@@ -62,7 +62,7 @@ export async function startCluster(run: Run, checkout: string, profiles?: string
     await Promise.all(Array.from({ length: PARTITIONS }, put));
   }
   const newer = Buffer.from(value);
-  const replicas = new StaleReplicas({ urls: nodes.urlOf, value: newer });
+  const replicas = new StaleReplicas(nodes.urlOf, newer);
   run.own({ [Symbol.asyncDispose]: async () => replicas[Symbol.dispose]() });
   await replicas.open();
   // Plain gets have the even keys, and repairs the odd ones.

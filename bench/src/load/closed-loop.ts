@@ -4,47 +4,36 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { toMendlogError } from '@mendlog/core';
-import { LatencyHistogram } from '@mendlog/node/latency-histogram';
+import type { Run } from '../harness/run.ts';
+import { sum } from '../harness/statistics.ts';
+import { Loop } from './loop.ts';
 import type { Call } from './modes.ts';
 import { type TimeSlot, untilSlotMs } from './time-slots.ts';
 
 /** Pause after a failed call, so that a dead cluster is not flooded with requests. */
 const PAUSE_AFTER_ERROR_MS = 20;
 
-export class ClosedLoop {
-  readonly latencies = new LatencyHistogram();
-  readonly errors = new Map<string, number>();
+export class ClosedLoop extends Loop {
   /** Receives the latency of each successful call. */
   onLatency = (latencyMs: number): void => this.latencies.record(latencyMs);
   readonly #call: Call;
   readonly #outstanding: number;
   readonly #slot: TimeSlot | undefined;
-  #stopped = false;
 
   /** With a `slot`, calls start only in that time slot. Waiting for it does not count as latency. */
   constructor(call: Call, outstanding: number, slot?: TimeSlot) {
+    super();
     this.#call = call;
     this.#outstanding = outstanding;
     this.#slot = slot;
   }
 
-  /** Resolves when every caller has ended its last call after `stop`. */
   async run(): Promise<void> {
     await Promise.all(Array.from({ length: this.#outstanding }, () => this.#caller()));
   }
 
-  /** Discards the counts from the warm-up. */
-  forget(): void {
-    this.latencies.clear();
-    this.errors.clear();
-  }
-
-  stop(): void {
-    this.#stopped = true;
-  }
-
   async #caller(): Promise<void> {
-    while (!this.#stopped) {
+    while (!this.isStopped) {
       const waitMs = this.#slot === undefined ? 0 : untilSlotMs(this.#slot, Date.now());
       if (waitMs > 0) {
         await delay(waitMs);
@@ -55,10 +44,29 @@ export class ClosedLoop {
         await this.#call();
         this.onLatency(performance.now() - startedMs);
       } catch (thrown) {
-        const { code } = toMendlogError(thrown);
-        this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
+        this.countErrors(toMendlogError(thrown).code);
         await delay(PAUSE_AFTER_ERROR_MS);
       }
     }
   }
+}
+
+/** Repeats each call in a loop of its own, and rejects if one fails. The rate includes the time that the last calls take to end. */
+export async function repeat(
+  run: Run,
+  calls: readonly Call[],
+  seconds: number,
+): Promise<{ perSecond: number; counts: number[] }> {
+  const startedMs = performance.now();
+  const counts = await Promise.all(
+    calls.map(async (call) => {
+      let count = 0;
+      for (; count === 0 || performance.now() - startedMs < 1000 * seconds; count++) {
+        run.signal.throwIfAborted();
+        await call();
+      }
+      return count;
+    }),
+  );
+  return { perSecond: (1000 * sum(counts)) / (performance.now() - startedMs), counts };
 }

@@ -6,6 +6,7 @@ import type { Run } from '../harness/run.ts';
 import { Series } from '../harness/series.ts';
 import { sum } from '../harness/statistics.ts';
 import { formatCell, type Row } from '../harness/table.ts';
+import { repeat } from './closed-loop.ts';
 import { type Update, updateOwnKeys } from './own-keys.ts';
 
 const VALUE_BYTES = 256;
@@ -99,24 +100,4 @@ export async function modifyRates(run: Run, { urls, seconds }: Options): Promise
       for (const [name, figure] of Object.entries(figures)) series.add(name, `${WRITERS} writers`, figure);
   }
   return series.rows();
-}
-
-/** Repeats each call in a loop of its own. The rate includes the time that the last calls take to end. */
-async function repeat(
-  run: Run,
-  calls: readonly (() => Promise<void>)[],
-  seconds: number,
-): Promise<{ perSecond: number; counts: number[] }> {
-  const startedMs = performance.now();
-  const counts = await Promise.all(
-    calls.map(async (call) => {
-      let count = 0;
-      for (; count === 0 || performance.now() - startedMs < 1000 * seconds; count++) {
-        run.signal.throwIfAborted();
-        await call();
-      }
-      return count;
-    }),
-  );
-  return { perSecond: (1000 * sum(counts)) / (performance.now() - startedMs), counts };
 }

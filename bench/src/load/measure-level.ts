@@ -1,16 +1,17 @@
 /** Measures throughput, latency and CPU use at one concurrency level, on a fresh cluster. */
 
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startCpuProfile } from 'node:v8';
 import { importMendlog } from '../cluster/checkout.ts';
-import { ClientProfile } from '../cluster/client-profile.ts';
 import { backlogOf, type Gauges } from '../cluster/gauges.ts';
 import { WriterProcesses } from '../cluster/writer-processes.ts';
 import type { Run } from '../harness/run.ts';
 import { ClosedLoop } from './closed-loop.ts';
 import { LoadClients } from './load-clients.ts';
-import { type Loop, type LoopContext, type LoopResult, measureLoop } from './measure-loop.ts';
-import { type Call, modeNamed } from './modes.ts';
+import type { Loop } from './loop.ts';
+import { type LoopContext, type LoopResult, measureLoop } from './measure-loop.ts';
+import { beginMode, type Call } from './modes.ts';
 import { OpenLoop } from './open-loop.ts';
 import type { TimeSlot } from './time-slots.ts';
 
@@ -71,13 +72,12 @@ export async function measureLevel(run: Run, options: LevelOptions): Promise<Lev
     return { outstanding, ...(await measureClosed(writers, urls, context)), offered: undefined };
   }
   await using target = new LoadClients(await importMendlog(), urls, options);
-  const call = await modeNamed(mode).begin(target);
-  const profile = profiles === undefined ? undefined : new ClientProfile();
-  await profile?.start();
+  const call = await beginMode(mode, target);
+  const profile = profiles === undefined ? undefined : startCpuProfile();
   const result = await measureClosed(new ClosedLoop(call, outstanding), urls, context);
   const offered =
     options.rate === undefined ? undefined : await measureOffered(call, options.rate, result, context);
-  if (profiles !== undefined) await profile?.writeTo(join(profiles, 'client.cpuprofile'));
+  if (profiles && profile) writeFileSync(join(profiles, 'client.cpuprofile'), profile.stop());
   return { outstanding, ...result, offered };
 }
 

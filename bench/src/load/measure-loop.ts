@@ -1,9 +1,9 @@
 /** Measures a closed or open loop: a warm-up, then windows of throughput and CPU use. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { machineSeconds, processSeconds } from '../cluster/process-usage.ts';
 import type { Run } from '../harness/run.ts';
 import { formatCell, NOTHING_MEASURED } from '../harness/table.ts';
+import type { Loop } from './loop.ts';
 import { type TimeSlot, untilWindowMs, windowsInSlots } from './time-slots.ts';
 import {
   type Reading,
@@ -20,16 +20,6 @@ export interface LoopResult {
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly p999: number };
   readonly errors: Readonly<Record<string, number>>;
   readonly windows: readonly Window[];
-}
-
-export interface Loop {
-  /** Other processes that make the calls. Their CPU counts as the client's. */
-  readonly pids?: readonly number[];
-  readonly latencies: LatencyHistogram;
-  readonly errors: ReadonlyMap<string, number>;
-  run(): Promise<void>;
-  forget(): void;
-  stop(): void;
 }
 
 export interface LoopContext {
@@ -101,7 +91,7 @@ function describe({ recordsPerSecond, isDisturbed }: Window): string {
   return isDisturbed ? `${rate}, disturbed` : rate;
 }
 
-function clientSeconds({ pids = [] }: Loop): number {
+function clientSeconds({ pids }: Loop): number {
   const { user, system } = process.cpuUsage();
   return pids.reduce((sum, pid) => sum + processSeconds(pid), (user + system) / 1e6);
 }

@@ -1,5 +1,6 @@
 /** The workloads that --mode selects. Add an entry here for a new kind of call. */
 import type { Partition } from '@mendlog/client';
+import { roundRobin } from '../comparison/system.ts';
 
 /** What the calls of a run share. */
 interface ModeTarget {
@@ -17,62 +18,44 @@ export type Call = () => Promise<unknown>;
 
 interface Mode {
   readonly what: string;
-  /** Prepares the cluster and returns the call to measure. */
-  begin(target: ModeTarget): Promise<Call>;
+  /** Writes what the calls need. */
+  prepare?(target: ModeTarget): Promise<void>;
+  call(target: ModeTarget): Promise<unknown>;
 }
 
-export const MODES: ReadonlyMap<string, Mode> = new Map<string, Mode>([
-  [
-    'append',
-    {
-      what: 'partition.append(value)',
-      begin:
-        async ({ partitions, value }) =>
-        () =>
-          anyOf(partitions).append(value),
+export const MODES: Readonly<Record<string, Mode>> = {
+  append: {
+    what: 'partition.append(value)',
+    call: ({ partitions, value }) => anyOf(partitions).append(value),
+  },
+  'append-causal': {
+    what: "partition.append(value, { order: 'causal' })",
+    call: ({ partitions, value }) => anyOf(partitions).append(value, { order: 'causal' }),
+  },
+  put: {
+    what: `partition.put(key, value), ${KEYS} keys`,
+    call: ({ partitions, value }) =>
+      keyAt(partitions, anyKey(), (partition, key) => partition.put(key, value)),
+  },
+  get: {
+    what: `partition.get(key), ${KEYS} keys, all of them put before`,
+    async prepare({ partitions, value }) {
+      let next = 0;
+      const fill = async () => {
+        while (next < KEYS) await keyAt(partitions, next++, (partition, key) => partition.put(key, value));
+      };
+      await Promise.all(Array.from({ length: FILL_OUTSTANDING }, fill));
     },
-  ],
-  [
-    'append-causal',
-    {
-      what: "partition.append(value, { order: 'causal' })",
-      begin:
-        async ({ partitions, value }) =>
-        () =>
-          anyOf(partitions).append(value, { order: 'causal' }),
-    },
-  ],
-  [
-    'put',
-    {
-      what: `partition.put(key, value), ${KEYS} keys`,
-      begin:
-        async ({ partitions, value }) =>
-        () =>
-          keyAt(partitions, anyKey(), (partition, key) => partition.put(key, value)),
-    },
-  ],
-  [
-    'get',
-    {
-      what: `partition.get(key), ${KEYS} keys, all of them put before`,
-      async begin({ partitions, value }) {
-        let next = 0;
-        const fill = async () => {
-          while (next < KEYS) await keyAt(partitions, next++, (partition, key) => partition.put(key, value));
-        };
-        await Promise.all(Array.from({ length: FILL_OUTSTANDING }, fill));
-        return () => keyAt(partitions, anyKey(), (partition, key) => partition.get(key));
-      },
-    },
-  ],
-]);
+    call: ({ partitions }) => keyAt(partitions, anyKey(), (partition, key) => partition.get(key)),
+  },
+};
 
-/** Throws a TypeError for a name that is not in `MODES`. */
-export function modeNamed(name: string): Mode {
-  const mode = MODES.get(name);
+/** Prepares the cluster for a mode, and resolves to the call to measure. */
+export async function beginMode(name: string, target: ModeTarget): Promise<Call> {
+  const mode = MODES[name];
   if (mode === undefined) throw new TypeError(`there is no mode ${name}`);
-  return mode;
+  await mode.prepare?.(target);
+  return () => mode.call(target);
 }
 
 function anyKey(): number {
@@ -85,13 +68,9 @@ function keyAt<Result>(
   number: number,
   call: (partition: Partition<Uint8Array>, key: string) => Promise<Result>,
 ): Promise<Result> {
-  const partition = partitions[number % partitions.length];
-  if (partition === undefined) throw new TypeError('there is no partition');
-  return call(partition, `key-${String(number).padStart(12, '0')}`);
+  return call(roundRobin(partitions, number), `key-${String(number).padStart(12, '0')}`);
 }
 
 function anyOf<Item>(items: readonly Item[]): Item {
-  const item = items[Math.floor(Math.random() * items.length)];
-  if (item === undefined) throw new TypeError('there is nothing to choose from');
-  return item;
+  return roundRobin(items, Math.floor(Math.random() * items.length));
 }

@@ -5,7 +5,7 @@
  * avoids coordinated omission.
  */
 import { toMendlogError } from '@mendlog/core';
-import { LatencyHistogram } from '@mendlog/node/latency-histogram';
+import { Loop } from './loop.ts';
 import type { Call } from './modes.ts';
 
 const STEP_MS = 1;
@@ -16,27 +16,24 @@ const LATE_MS_MAX = 100;
 /** Calls beyond this count as NOT_SENT, so that the benchmark does not exhaust its own memory. */
 const OUTSTANDING_MAX = 1_000_000;
 
-export class OpenLoop {
-  readonly latencies = new LatencyHistogram();
-  readonly errors = new Map<string, number>();
+export class OpenLoop extends Loop {
   /** Calls that were made. */
   offered = 0;
   readonly #call: Call;
   readonly #callsPerMs: number;
   #outstanding = 0;
-  #isStopped = false;
   #idle: (() => void) | undefined;
 
   constructor(call: Call, callsPerSecond: number) {
+    super();
     this.#call = call;
     this.#callsPerMs = callsPerSecond / 1000;
   }
 
-  /** Resolves when every call has ended that was begun before `stop`. */
   async run(): Promise<void> {
     const beganMs = performance.now();
     let begun = 0;
-    while (!this.#isStopped) {
+    while (!this.isStopped) {
       const stepMs = performance.now();
       const due = Math.ceil((stepMs - beganMs) * this.#callsPerMs);
       begun = Math.max(begun, due - Math.floor(LATE_MS_MAX * this.#callsPerMs));
@@ -50,21 +47,15 @@ export class OpenLoop {
       });
   }
 
-  /** Discards the counts from the warm-up. */
-  forget(): void {
-    this.latencies.clear();
-    this.errors.clear();
+  override forget(): void {
+    super.forget();
     this.offered = 0;
-  }
-
-  stop(): void {
-    this.#isStopped = true;
   }
 
   #begin(dueMs: number): void {
     this.offered++;
     if (this.#outstanding >= OUTSTANDING_MAX) {
-      this.#failed('NOT_SENT');
+      this.countErrors('NOT_SENT');
       return;
     }
     this.#outstanding++;
@@ -74,12 +65,8 @@ export class OpenLoop {
     this.#call()
       .then(
         () => this.latencies.record(performance.now() - dueMs),
-        (thrown: unknown) => this.#failed(toMendlogError(thrown).code),
+        (thrown: unknown) => this.countErrors(toMendlogError(thrown).code),
       )
       .finally(ended);
-  }
-
-  #failed(code: string): void {
-    this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
   }
 }

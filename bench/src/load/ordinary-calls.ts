@@ -10,21 +10,10 @@ import type { Run } from '../harness/run.ts';
 import { median, sum } from '../harness/statistics.ts';
 import { writeInBatches } from './bulk-writes.ts';
 import { callsDuring } from './calls-during.ts';
+import { repeat } from './closed-loop.ts';
 import { requestEvent } from './events.ts';
 
 export type Figures = [measurement: string, figure: number][];
-
-/** The calls per second of a closed loop. */
-async function rateOf(inFlight: number, seconds: number, call: () => Promise<unknown>): Promise<number> {
-  const startedMs = performance.now();
-  let calls = 0;
-  await Promise.all(
-    Array.from({ length: inFlight }, async () => {
-      for (; performance.now() - startedMs < 1000 * seconds; calls++) await call();
-    }),
-  );
-  return (1000 * calls) / (performance.now() - startedMs);
-}
 
 /** Each load runs in one piece after a warm-up, so that it pays for its own checkpoints. */
 export async function appendRates(run: Run, seconds: number): Promise<Figures> {
@@ -34,6 +23,8 @@ export async function appendRates(run: Run, seconds: number): Promise<Figures> {
     client.partition('one'),
     Array.from({ length: 1000 }, (_, i) => client.partition(`tenant-${i}`)),
   ];
+  const rateOf = async (inFlight: number, forSeconds: number, call: () => Promise<unknown>) =>
+    (await repeat(run, Array(inFlight).fill(call), forSeconds)).perSecond;
   const plain = () => one.append(requestEvent());
   const warmRate = (call: () => Promise<unknown>) =>
     rateOf(1024, seconds / 2, call).then(() => rateOf(1024, seconds, call));

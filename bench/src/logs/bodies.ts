@@ -12,17 +12,13 @@ const LINE_FEED = 0x0a;
 
 /** Cuts the file at line ends. */
 export async function* bodiesOf(path: string): AsyncGenerator<Buffer> {
-  const file = await open(path);
-  try {
-    for (let position = 0; ;) {
-      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(BODY_BYTES), 0, BODY_BYTES, position);
-      if (bytesRead === 0) return;
-      const end = buffer.lastIndexOf(LINE_FEED, bytesRead - 1) + 1 || bytesRead;
-      position += end;
-      yield buffer.subarray(0, end);
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path);
+  for (let position = 0; ;) {
+    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(BODY_BYTES), 0, BODY_BYTES, position);
+    if (bytesRead === 0) return;
+    const end = buffer.lastIndexOf(LINE_FEED, bytesRead - 1) + 1 || bytesRead;
+    position += end;
+    yield buffer.subarray(0, end);
   }
 }
 

@@ -24,7 +24,7 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
         { consistency: 'ALL' },
       ),
     );
-  using replicas = new StaleReplicas({ urls: nodes.urlOf, value });
+  using replicas = new StaleReplicas(nodes.urlOf, value);
   await replicas.open();
 
   const behind = client.partition('behind', { codec: bytesCodec });

@@ -1,10 +1,10 @@
 /** Measures the throughput of every API on three nodes and a gateway, with values of 200 to 256 bytes at QUORUM. */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startCpuProfile } from 'node:v8';
 import { ACCESS_PATHS, type AccessPath } from '../api/access-paths.ts';
 import { type Site, startSite } from '../api/site.ts';
 import { THIS_CHECKOUT } from '../cluster/checkout.ts';
-import { ClientProfile } from '../cluster/client-profile.ts';
 import { CHECKOUT, COUNT, flag, integer, optional, PATH, PATTERN, SECONDS } from '../harness/flags.ts';
 import type { Run } from '../harness/run.ts';
 import { ratioOf, type Spread, spreadOf, sum } from '../harness/statistics.ts';
@@ -29,15 +29,14 @@ export default defineSuite(FLAGS, async (run, options) => {
   if (profile !== undefined) mkdirSync(profile, { recursive: true });
   await using own = await startSite(run, THIS_CHECKOUT, profile);
   await using other = beside === undefined ? undefined : await startSite(run, beside);
-  const clientProfile = new ClientProfile();
-  if (profile !== undefined) await clientProfile.start();
+  const clientProfile = profile === undefined ? undefined : startCpuProfile();
   const rows: Row[] = [];
   for (const path of paths) {
     run.progress(`${path.name}, ${path.outstanding} in flight ...`);
     const [ours = [], theirs] = await interleave(path, other ? [own, other] : [own], options);
     rows.push(rowOf(path, ours, theirs));
   }
-  if (profile !== undefined) await clientProfile.writeTo(join(profile, 'client.cpuprofile'));
+  if (profile && clientProfile) writeFileSync(join(profile, 'client.cpuprofile'), clientProfile.stop());
   printTable('Median and range of the rounds:', rows);
 });
 

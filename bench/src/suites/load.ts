@@ -19,7 +19,7 @@ import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 import { type BareDisk, measureBareDisk } from '../load/bare-disk.ts';
 import { VALUE_BYTES } from '../load/load-clients.ts';
 import { type LevelResult, measureLevel, type Rate } from '../load/measure-level.ts';
-import { MODES, modeNamed } from '../load/modes.ts';
+import { MODES } from '../load/modes.ts';
 import { printBareDisk, printLevels, printRatios } from '../load/report.ts';
 
 /** One record, and about what a group commit carries under load. */
@@ -38,7 +38,7 @@ const RATE: Kind<Rate> = {
 };
 
 const FLAGS = {
-  mode: flag(oneOf([...MODES.keys()]), `the call: ${[...MODES.keys()].join(', ')}`, { default: 'append' }),
+  mode: flag(oneOf(Object.keys(MODES)), `the call: ${Object.keys(MODES).join(', ')}`, { default: 'append' }),
   outstanding: flag(listOf(integer(1, 100_000)), 'calls in flight, each on a new cluster', {
     default: '1,64,1024',
     smoke: 8,
@@ -82,7 +82,7 @@ export default defineSuite(FLAGS, async (run, options) => {
     if (other !== undefined) otherLevels.push(other);
   }
   const after = await bareDisk(run, options);
-  const what = `${modeNamed(options.mode).what}, ${VALUE_BYTES} bytes, ${options.partitions} partitions`;
+  const what = `${MODES[options.mode]?.what}, ${VALUE_BYTES} bytes, ${options.partitions} partitions`;
   printLevels(what, levels);
   if (beside !== undefined) {
     printLevels('The other checkout', otherLevels);

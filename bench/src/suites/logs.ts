@@ -46,59 +46,57 @@ const FLAGS = {
 /** The variants of the queries by name. They differ in their values, so that no cached result counts. */
 type Variants = readonly Readonly<Record<string, LogQuery>>[];
 
-export default defineSuite(
-  FLAGS,
-  async (run, { file, lines, events, settle, rounds, only, query, checkout, beside }) => {
-    requireLinux();
-    if (checkout !== undefined && beside !== undefined)
-      throw new Error('--checkout cannot be combined with --beside');
-    if (beside !== undefined && only.join() === 'victorialogs')
-      throw new Error('--beside compares two Mendlog builds, so --only cannot choose victorialogs');
-    const checkouts = checkoutsWith(beside);
-    const systems =
-      beside === undefined ? SYSTEMS.filter((name) => only.includes(name)) : [...checkouts.keys()];
-    if (systems.includes('victorialogs')) install('victorialogs');
-    const path = await logFile(run, file, lines, events ? generatedEvents : undefined);
-    const samples: string[] = [];
-    for await (const body of bodiesOf(path)) samples.push(body.toString('utf8', 0, body.indexOf('\n')));
-    const workload = workloadOf(samples[0] ?? '');
-    const variants: Variants = Array.from({ length: VARIANTS }, (_, n) =>
-      query === undefined
-        ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
-        : { [query]: { query: `${query} | stats count() n`, logsQl: `${query} | stats count() n` } },
-    );
-    const series = new Series(systems);
-    for (let round = 1; round <= rounds; round++) {
-      const servers = new Map<string, LogServer>();
-      for (const name of round % 2 === 1 ? systems : systems.toReversed()) {
-        run.progress(`Round ${round}, loading ${name} ...`);
-        const isMendlog = name !== 'victorialogs';
-        const input = isMendlog ? path : await asJson(run, path, workload);
-        const server = await (isMendlog
-          ? startMendlog(run, checkouts.get(name) ?? checkout)
-          : startVictoriaLogs(run));
-        servers.set(name, server);
-        const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
-        series.add('ingest, lines/s', name, (1000 * sent) / ms);
-        await run.pause(1000 * settle);
-        series.add('ingest, CPU s', name, processSeconds(server.pid()));
-        series.add('disk, MB', name, diskMegabytes(server.dataDir));
-      }
-      await measureLoaded(servers, variants, series);
-      await measureStarted(run, servers, variants[1] ?? {}, series);
-      for (const server of servers.values()) await server[Symbol.asyncDispose]();
+export default defineSuite(FLAGS, async (run, options) => {
+  const { file, lines, events, settle, rounds, only, query, checkout, beside } = options;
+  requireLinux();
+  if (checkout !== undefined && beside !== undefined)
+    throw new Error('--checkout cannot be combined with --beside');
+  if (beside !== undefined && only.join() === 'victorialogs')
+    throw new Error('--beside compares two Mendlog builds, so --only cannot choose victorialogs');
+  const checkouts = checkoutsWith(beside);
+  const systems =
+    beside === undefined ? SYSTEMS.filter((name) => only.includes(name)) : [...checkouts.keys()];
+  if (systems.includes('victorialogs')) install('victorialogs');
+  const path = await logFile(run, file, lines, events ? generatedEvents : undefined);
+  const samples: string[] = [];
+  for await (const body of bodiesOf(path)) samples.push(body.toString('utf8', 0, body.indexOf('\n')));
+  const workload = workloadOf(samples[0] ?? '');
+  const variants: Variants = Array.from({ length: VARIANTS }, (_, n) =>
+    query === undefined
+      ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
+      : { [query]: { query: `${query} | stats count() n`, logsQl: `${query} | stats count() n` } },
+  );
+  const series = new Series(systems);
+  for (let round = 1; round <= rounds; round++) {
+    const servers = new Map<string, LogServer>();
+    for (const name of round % 2 === 1 ? systems : systems.toReversed()) {
+      run.progress(`Round ${round}, loading ${name} ...`);
+      const isMendlog = name !== 'victorialogs';
+      const input = isMendlog ? path : await asJson(run, path, workload);
+      const server = await (isMendlog
+        ? startMendlog(run, checkouts.get(name) ?? checkout)
+        : startVictoriaLogs(run));
+      servers.set(name, server);
+      const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
+      series.add('ingest, lines/s', name, (1000 * sent) / ms);
+      await run.pause(1000 * settle);
+      series.add('ingest, CPU s', name, processSeconds(server.pid()));
+      series.add('disk, MB', name, diskMegabytes(server.dataDir));
     }
-    printTable('Median and range of the rounds:', series.rows());
-    if (systems.length < 2) return;
-    const ratios = Object.keys(variants[0] ?? {}).map((label) => series.ratios(`${label}, ms`));
-    const means = Array.from({ length: rounds }, (_, round) =>
-      Math.exp(sum(ratios.map((byRound) => Math.log(byRound[round] ?? Number.NaN))) / ratios.length),
-    );
-    console.log(
-      `\nGeometric mean of ${ratios.length} queries: ${formatCell(spreadOf(means))}. All results agree.`,
-    );
-  },
-);
+    await measureLoaded(servers, variants, series);
+    await measureStarted(run, servers, variants[1] ?? {}, series);
+    for (const server of servers.values()) await server[Symbol.asyncDispose]();
+  }
+  printTable('Median and range of the rounds:', series.rows());
+  if (systems.length < 2) return;
+  const ratios = Object.keys(variants[0] ?? {}).map((label) => series.ratios(`${label}, ms`));
+  const means = Array.from({ length: rounds }, (_, round) =>
+    Math.exp(sum(ratios.map((byRound) => Math.log(byRound[round] ?? Number.NaN))) / ratios.length),
+  );
+  console.log(
+    `\nGeometric mean of ${ratios.length} queries: ${formatCell(spreadOf(means))}. All results agree.`,
+  );
+});
 
 async function asJson(run: Run, path: string, { toJson }: Workload): Promise<string> {
   if (toJson === undefined) return path;

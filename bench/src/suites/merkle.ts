@@ -36,32 +36,27 @@ export async function timeMerkle(
 ): Promise<Timing[]> {
   run.progress(`Comparing replicas of ${formatCell(records)} records ...`);
   const kernel = loadKernel();
-  const stores: LmdbStore[] = [];
+  await using stores = new AsyncDisposableStack();
   const storeWithout = async (missing: readonly number[]): Promise<LmdbStore> => {
     const store = await filledStore(run.folder(), { kernel, records, missing: new Set(missing) });
-    stores.push(store);
-    return store;
+    return stores.adopt(store, () => store.close());
   };
-  try {
-    const complete = await storeWithout([]);
-    const calls: TimedCall[] = [];
-    for (const { name, count, isContiguous } of CASES) {
-      if (only?.includes(name) === false) continue;
-      const step = isContiguous ? 1 : Math.floor(records / count);
-      const first = isContiguous ? Math.floor(records / 2) + 17 : Math.min(17, step);
-      const store = await storeWithout(Array.from({ length: count }, (_, i) => first + i * step));
-      const { missing, bytes, roundTrips } = compareStores(kernel, store, complete);
-      if (missing !== count) throw new Error(`the comparison found ${missing} of ${count} differences`);
-      calls.push({
-        name: `Merkle comparison, ${name}`,
-        note: `${formatCell(bytes)} bytes, ${roundTrips} round trips`,
-        call: () => compareStores(kernel, store, complete),
-      });
-    }
-    return await timeCalls(run, calls, seconds);
-  } finally {
-    for (const store of stores) await store.close();
+  const complete = await storeWithout([]);
+  const calls: TimedCall[] = [];
+  for (const { name, count, isContiguous } of CASES) {
+    if (only?.includes(name) === false) continue;
+    const step = isContiguous ? 1 : Math.floor(records / count);
+    const first = isContiguous ? Math.floor(records / 2) + 17 : Math.min(17, step);
+    const store = await storeWithout(Array.from({ length: count }, (_, i) => first + i * step));
+    const { missing, bytes, roundTrips } = compareStores(kernel, store, complete);
+    if (missing !== count) throw new Error(`the comparison found ${missing} of ${count} differences`);
+    calls.push({
+      name: `Merkle comparison, ${name}`,
+      note: `${formatCell(bytes)} bytes, ${roundTrips} round trips`,
+      call: () => compareStores(kernel, store, complete),
+    });
   }
+  return await timeCalls(run, calls, seconds);
 }
 
 async function filledStore(

@@ -32,22 +32,18 @@ export async function startS3(folder: string): Promise<S3Server> {
     `-${part}.port.grpc=${ports[2 * i + 1]}`,
   ]);
   const command = [
-    ...[
-      'weed',
-      'server',
-      '-s3',
-      `-dir=${dir}`,
-      `-s3.config=${config}`,
-      '-ip=127.0.0.1',
-      '-ip.bind=127.0.0.1',
-    ],
-    ...[
-      '-master.telemetry=false',
-      '-s3.port.iceberg=0',
-      '-master.volumeSizeLimitMB=256',
-      '-volume.max=32',
-      ...listeners,
-    ],
+    'weed',
+    'server',
+    '-s3',
+    `-dir=${dir}`,
+    `-s3.config=${config}`,
+    '-ip=127.0.0.1',
+    '-ip.bind=127.0.0.1',
+    '-master.telemetry=false',
+    '-s3.port.iceberg=0',
+    '-master.volumeSizeLimitMB=256',
+    '-volume.max=32',
+    ...listeners,
   ];
   return await serve(command, `127.0.0.1:${ports[0]}`);
 }

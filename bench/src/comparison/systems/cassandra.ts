@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { freePorts } from '@mendlog/node/free-ports';
 import { fromNpm, inKit, pinned } from '../kits.ts';
-import { randomValues } from '../random-values.ts';
 import type { System } from '../system.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
@@ -83,8 +82,8 @@ export const cassandra: System = {
     return addresses;
   },
 
-  async connect({ addresses, partitions, valueBytes }) {
-    const [session, nextValue] = [sessionWith(addresses), randomValues(valueBytes)];
+  async connect({ addresses, partitions }, nextValue) {
+    const session = sessionWith(addresses);
     const options = { prepare: true, consistency: CONSISTENCY.quorum };
     return (n) => session.execute(INSERT, [n % partitions, n, nextValue()], options);
   },

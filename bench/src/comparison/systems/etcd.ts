@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { updateOwnKeys } from '../../load/own-keys.ts';
 import { fromNpm, inKit, pinned } from '../kits.ts';
-import { randomValues } from '../random-values.ts';
 import { HOST, type Site, type System } from '../system.ts';
 
 interface Etcd3 {
@@ -40,17 +39,15 @@ export const etcd: System = {
     });
   },
 
-  async connect({ addresses, valueBytes }) {
+  async connect({ addresses }, nextValue) {
     const { kv } = new (fromNpm<Etcd3>('etcd3').Etcd3)({ hosts: addresses });
-    const nextValue = randomValues(valueBytes);
     return (n) => kv.put({ key: Buffer.from(`js/${String(n).padStart(12, '0')}`), value: nextValue() });
   },
 
   conditional: {
     id: 'etcd-txn',
-    async connect({ addresses, valueBytes }) {
+    async connect({ addresses }, nextValue) {
       const { kv } = new (fromNpm<Etcd3>('etcd3').Etcd3)({ hosts: addresses });
-      const nextValue = randomValues(valueBytes);
       const update = async (name: string, revision = '0'): Promise<string> => {
         const key = Buffer.from(name);
         const { succeeded, header } = await kv.txn({

@@ -7,7 +7,6 @@ import { promisify } from 'node:util';
 import { freePorts } from '@mendlog/node/free-ports';
 import { coalesce } from '../coalesce.ts';
 import { fromNpm, inKit, pinned } from '../kits.ts';
-import { randomValues } from '../random-values.ts';
 import { HOST, type Site, type System } from '../system.ts';
 
 export const TOPIC = 'bench';
@@ -71,10 +70,9 @@ export const kafka: System = {
 
   start: (site) => startKafka(site, JVM),
 
-  async connect({ addresses, partitions, valueBytes }) {
+  async connect({ addresses, partitions }, nextValue) {
     const { Producer } = fromNpm<Kafka>('@platformatic/kafka');
     const producer = new Producer({ clientId: 'bench', bootstrapBrokers: addresses, acks: -1, retries: 20 });
-    const nextValue = randomValues(valueBytes);
     let batches = 0;
     return coalesce((length) => {
       const partition = batches++ % partitions;

@@ -4,7 +4,6 @@ import { bytesCodec, createClient } from '@mendlog/client';
 import { conditionalPuts } from '../../load/conditional-puts.ts';
 import { updateOwnKeys } from '../../load/own-keys.ts';
 import { pinned } from '../kits.ts';
-import { randomValues } from '../random-values.ts';
 import { OURS } from '../results.ts';
 import { partitionNames, roundRobin, type System } from '../system.ts';
 
@@ -27,21 +26,17 @@ export const mendlog: System = {
     return [...coordinators, ...nodes.urls];
   },
 
-  async connect({ addresses, partitions, valueBytes }) {
+  async connect({ addresses, partitions }, nextValue) {
     const client = createClient({ nodes: addresses.slice(partitions), consistency: 'QUORUM' });
     const logs = partitionNames(partitions).map((name) => client.partition(name, { codec: bytesCodec }));
-    const nextValue = randomValues(valueBytes);
     return (n) => roundRobin(logs, n).append(nextValue());
   },
 
   conditional: {
     id: 'mendlog-serial',
-    async connect({ addresses, partitions, valueBytes }) {
+    async connect({ addresses, partitions }, nextValue) {
       const client = createClient({ nodes: addresses.slice(partitions), consistency: 'QUORUM' });
-      return updateOwnKeys(
-        'js',
-        conditionalPuts(client, partitionNames(partitions), randomValues(valueBytes)),
-      );
+      return updateOwnKeys('js', conditionalPuts(client, partitionNames(partitions), nextValue));
     },
   },
 };

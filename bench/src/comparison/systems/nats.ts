@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { type Update, updateOwnKeys } from '../../load/own-keys.ts';
 import { fromNpm, inKit, pinned } from '../kits.ts';
-import { randomValues } from '../random-values.ts';
 import { HOST, partitionNames, roundRobin, type Site, type System } from '../system.ts';
 
 interface Connection {
@@ -54,9 +53,9 @@ export const nats: System = {
 
   start: (site) => startWith(site, addStream),
 
-  async connect({ addresses, partitions, valueBytes }) {
+  async connect({ addresses, partitions }, nextValue) {
     const byStream = await clientsOf(addresses);
-    const [subjects, nextValue] = [partitionNames(partitions), randomValues(valueBytes)];
+    const subjects = partitionNames(partitions);
     return (n) => roundRobin(byStream, n).publish(roundRobin(subjects, n), nextValue());
   },
 
@@ -68,9 +67,9 @@ export const nats: System = {
       { name: 'nats.go', language: 'Go', accessPath: 'client' },
     ],
     start: (site) => startWith(site, addBucket),
-    async connect({ addresses, partitions, valueBytes }) {
+    async connect({ addresses, partitions }, nextValue) {
       const { Kvm } = fromNpm<KeyValue>('@nats-io/kv');
-      const [byBucket, nextValue] = [await clientsOf(addresses), randomValues(valueBytes)];
+      const byBucket = await clientsOf(addresses);
       const updates = partitionNames(partitions).map(async (name, i): Promise<Update<number>> => {
         const bucket = await new Kvm(roundRobin(byBucket, i)).open(name);
         // This is what update() does, but that refuses the revision of a new key.

@@ -1,8 +1,6 @@
-/** etcd through its JSON API, because the circuit breaker of its Node.js client would add to the pause. */
-import { randomValues } from '../../comparison/random-values.ts';
 import { roundRobin } from '../../comparison/system.ts';
 import { isLeader, startEtcd, etcd as system } from '../../comparison/systems/etcd.ts';
-import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
+import { type Contender, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
 
 export const etcd: Contender = {
   system,
@@ -21,8 +19,7 @@ export const etcd: Contender = {
     return leader;
   },
 
-  async connect(urls) {
-    const nextValue = randomValues(VALUE_BYTES);
+  async connect(urls, nextValue) {
     return async (n) => {
       const response = await fetch(`${roundRobin(urls, n)}/v3/kv/put`, {
         method: 'POST',

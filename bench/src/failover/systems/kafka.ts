@@ -1,9 +1,8 @@
 /** Kafka with a producer for each broker, which it asks for the leader, so that two never wait for the failed one. */
 import { fromNpm } from '../../comparison/kits.ts';
-import { randomValues } from '../../comparison/random-values.ts';
 import { roundRobin } from '../../comparison/system.ts';
 import { type Kafka, startKafka, kafka as system, TOPIC } from '../../comparison/systems/kafka.ts';
-import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS } from '../contender.ts';
+import { type Contender, WRITE_TIMEOUT_MS } from '../contender.ts';
 
 /** The optimizing compiler would take the cores for the whole life of these brokers. */
 const JVM = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+PerfDisableSharedMem'];
@@ -29,12 +28,11 @@ export const kafka: Contender = {
     return partition.leader;
   },
 
-  async connect(brokers) {
+  async connect(brokers, nextValue) {
     const { Producer } = fromNpm<Kafka>('@platformatic/kafka');
     const producers = brokers.map(
       (broker) => new Producer({ clientId: 'bench', bootstrapBrokers: [broker], ...PRODUCER }),
     );
-    const nextValue = randomValues(VALUE_BYTES);
     return (n) =>
       roundRobin(producers, n).send({ messages: [{ topic: TOPIC, partition: 0, value: nextValue() }] });
   },

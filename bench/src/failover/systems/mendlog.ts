@@ -5,10 +5,9 @@ import { bytesCodec, createClient } from '@mendlog/client';
 import { freePorts } from '@mendlog/node/free-ports';
 import { NODE_PROCESS } from '../../cluster/checkout.ts';
 import { metricSum, seesItsPeers } from '../../cluster/gauges.ts';
-import { randomValues } from '../../comparison/random-values.ts';
 import { HOST } from '../../comparison/system.ts';
 import { mendlog as system } from '../../comparison/systems/mendlog.ts';
-import { type Contender, VALUE_BYTES } from '../contender.ts';
+import type { Contender } from '../contender.ts';
 
 const SAMPLE_MS = 200;
 const METRICS_TIMEOUT_MS = 5000;
@@ -42,9 +41,8 @@ export const mendlog: Contender = {
     return leader;
   },
 
-  async connect(nodes) {
+  async connect(nodes, nextValue) {
     const log = createClient({ nodes }).partition('bench', { codec: bytesCodec });
-    const nextValue = randomValues(VALUE_BYTES);
     return () => log.append(nextValue());
   },
 };

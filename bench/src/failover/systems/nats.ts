@@ -1,6 +1,5 @@
 /** NATS JetStream with a connection to each server, because a single one takes minutes to leave a frozen server. */
 import { fromNpm } from '../../comparison/kits.ts';
-import { randomValues } from '../../comparison/random-values.ts';
 import { roundRobin } from '../../comparison/system.ts';
 import {
   addStream,
@@ -9,7 +8,7 @@ import {
   startNats,
   nats as system,
 } from '../../comparison/systems/nats.ts';
-import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
+import { type Contender, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
 
 const STREAM = 'bench';
 
@@ -29,11 +28,10 @@ export const nats: Contender = {
     return await addStream(connection, STREAM).finally(() => connection.close());
   },
 
-  async connect(addresses) {
+  async connect(addresses, nextValue) {
     const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
     const connections = await Promise.all(addresses.map(connectTo));
     const clients = connections.map((one) => jetstream(one, { timeout: WRITE_TIMEOUT_MS }));
-    const nextValue = randomValues(VALUE_BYTES);
     return (n) => roundRobin(clients, n).publish(STREAM, nextValue());
   },
 };

@@ -14,26 +14,24 @@ export class Recorder implements AsyncDisposable {
   readonly #collector = new HistoryCollector();
   readonly #file: WriteStream;
   readonly #ended: Promise<unknown>;
-  readonly #linesMax: number;
   readonly #startNs = process.hrtime.bigint();
   #lines = 0;
 
   /** Rejects if the file cannot be written. */
-  static async open(path: string, options: { linesMax?: number } = {}): Promise<Recorder> {
+  static async open(path: string): Promise<Recorder> {
     const handle = await open(path, 'w');
-    return new Recorder(createWriteStream(path, { fd: handle }), options.linesMax ?? HISTORY_LIMITS.linesMax);
+    return new Recorder(createWriteStream(path, { fd: handle }));
   }
 
-  private constructor(file: WriteStream, linesMax: number) {
+  private constructor(file: WriteStream) {
     this.#file = file;
-    this.#linesMax = linesMax;
     this.#ended = once(file, 'close');
     // The error surfaces on the next write or on close.
     this.#ended.catch(() => {});
   }
 
   get isFull(): boolean {
-    return this.#lines >= this.#linesMax - RESERVED;
+    return this.#lines >= HISTORY_LIMITS.linesMax - RESERVED;
   }
 
   /** Nanoseconds since the start, on a clock shared by all clients. */

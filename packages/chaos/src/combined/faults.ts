@@ -21,24 +21,18 @@ interface FaultsOptions {
 
 export class Faults {
   readonly #run: Run;
-  readonly #nodes: readonly ServedNode[];
-  readonly #victim: ServedNode;
-  readonly #seeded: Seeded;
-  readonly #partial: PartialFailures;
+  readonly #options: FaultsOptions;
   readonly #snapshot: string;
 
-  constructor(run: Run, { nodes, victim, seeded, partial }: FaultsOptions) {
+  constructor(run: Run, options: FaultsOptions) {
     this.#run = run;
-    this.#nodes = nodes;
-    this.#victim = victim;
-    this.#seeded = seeded;
-    this.#partial = partial;
-    this.#snapshot = `${victim.disk}-snapshot`;
+    this.#options = options;
+    this.#snapshot = `${options.victim.disk}-snapshot`;
     rmSync(this.#snapshot, { recursive: true, force: true });
   }
 
   async round(): Promise<void> {
-    const seeded = this.#seeded;
+    const { seeded } = this.#options;
     const left: Kind[] = [
       'kill',
       'partial',
@@ -53,9 +47,10 @@ export class Faults {
   }
 
   async #inject(kind: Kind): Promise<void> {
-    if (kind === 'partial') return await this.#partial.round();
-    const [run, seeded] = [this.#run, this.#seeded];
-    const node = kind === 'restore' || kind === 'flip' ? this.#victim : seeded.of(this.#nodes);
+    const { nodes, victim, seeded, partial } = this.#options;
+    if (kind === 'partial') return await partial.round();
+    const run = this.#run;
+    const node = kind === 'restore' || kind === 'flip' ? victim : seeded.of(nodes);
     const lengthMs = seeded.between(500, 4000);
     await run.pause(seeded.between(500, 3000));
     run.say(kind === 'kill-all' ? kind : `${kind} ${node.id}`);
@@ -66,8 +61,8 @@ export class Faults {
         await run.pause(lengthMs);
         return await node.start();
       case 'kill-all':
-        await Promise.all(this.#nodes.map((one) => one.stop()));
-        return void (await Promise.all(this.#nodes.map((one) => one.start())));
+        await Promise.all(nodes.map((one) => one.stop()));
+        return void (await Promise.all(nodes.map((one) => one.start())));
       case 'full-disk':
         await run.until('a full disk', () => fillDisk(node.disk));
         await run.pause(2 * lengthMs);

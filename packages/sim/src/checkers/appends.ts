@@ -25,9 +25,7 @@ export function checkExactlyOnce(history: History): CheckReport {
   const checkable = appends.filter(({ partition }) => history.finals.has(partition));
   builder.checked = checkable.length;
   builder.unchecked = appends.length - checkable.length;
-  const byPartition = new Map(
-    groupsOf(checkable, ({ partition }) => partition).map((group) => [group[0]?.partition ?? '', group]),
-  );
+  const byPartition = Map.groupBy(checkable, ({ partition }) => partition);
   for (const final of history.finals.values()) {
     const trims = history.trims.filter(({ partition }) => partition === final.partition);
     checkFinalRead(builder, final, { appends: byPartition.get(final.partition) ?? [], trims });
@@ -52,7 +50,7 @@ function checkFinalRead(
   }
   for (const [value, versions] of versionsOf) {
     const message = `${describeValue(value)}, at ${listed(versions)}, was never appended`;
-    builder.found(() => ({ partition, key: null, message, operations: [] }));
+    builder.foundIn(partition, null, message);
   }
 }
 
@@ -93,7 +91,7 @@ export function checkSessionOrder(history: History): CheckReport {
       // Duplicate versions are reported by I6 and I9.
       if (before === undefined || compareVersions(before.version, version) <= 0) continue;
       const message = `the final read has ${formatVersion(before.version)} before ${formatVersion(version)}`;
-      builder.found(() => ({ partition, key: null, message, operations: [] }));
+      builder.foundIn(partition, null, message);
     }
   }
   return builder.report();

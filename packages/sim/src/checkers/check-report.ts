@@ -52,6 +52,11 @@ export class ReportBuilder<Found extends Violation = Violation> {
     if (this.#kept.length < VIOLATIONS_KEPT_MAX) this.#kept.push(violation());
   }
 
+  /** Counts a violation that has no operations to show. */
+  foundIn(this: ReportBuilder, partition: string, key: string | null, message: string): void {
+    this.found(() => ({ partition, key, message, operations: [] }));
+  }
+
   report(): CheckReport<Found> {
     return {
       invariant: this.#invariant,

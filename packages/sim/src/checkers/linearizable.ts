@@ -7,7 +7,7 @@
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/history-line.ts';
 import { type CheckReport, describeOperation, ReportBuilder, type Violation } from './check-report.ts';
-import { explainDisorder } from './explain-disorder.ts';
+import { type Disorder, explainDisorder } from './explain-disorder.ts';
 import { groupsOf, keyName } from './groups.ts';
 import { orderRegister } from './register-order.ts';
 import { intervalsOf } from './register-units.ts';
@@ -28,28 +28,16 @@ export function checkLinearizable(history: History): CheckReport<DisorderViolati
     const [first] = operations;
     if (first === undefined || orderRegister(intervals).linearizable) continue;
     builder.found(() => {
-      const { broken, prefix, core } = explainDisorder(intervals);
+      const disorder = explainDisorder(intervals);
       const { partition, key } = first;
-      return {
-        partition,
-        key,
-        message: messageOf({ broken, prefix, core, failedValues }),
-        operations: core,
-        prefix,
-      };
+      const message = messageOf(disorder, failedValues);
+      return { partition, key, message, operations: disorder.core, prefix: disorder.prefix };
     });
   }
   return builder.report();
 }
 
-interface Explained {
-  readonly broken: Operation;
-  readonly prefix: readonly Operation[];
-  readonly core: readonly Operation[];
-  readonly failedValues: ReadonlySet<string | null>;
-}
-
-function messageOf({ broken, prefix, core, failedValues }: Explained): string {
+function messageOf({ broken, prefix, core }: Disorder, failedValues: ReadonlySet<string | null>): string {
   const [only] = core;
   if (only !== undefined && core.length === 1) {
     return failedValues.has(only.value)

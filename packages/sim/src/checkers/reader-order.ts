@@ -19,7 +19,7 @@ export function checkReaderOrder(
   for (const write of operations)
     if (write.op !== 'get' && write.outcome === 'ok' && write.version !== null)
       undelivered.set(`${write.partition}/${formatVersion(write.version)}`, write);
-  /** In each partition, of the writes delivered so far, the one that began last. */
+  /** For each partition, the delivered write with the latest start time so far. */
   const latest = new Map<string, Operation>();
   for (const { partition, version } of delivered) {
     const write = undelivered.get(`${partition}/${version}`);

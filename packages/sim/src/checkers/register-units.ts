@@ -7,7 +7,6 @@
  * nothing is a separate unit, because any delete may explain any such get.
  */
 import type { Operation } from '../history/history-line.ts';
-import { groupsOf } from './groups.ts';
 
 /** An operation and the interval in which it may have taken effect. */
 export interface Interval {
@@ -56,11 +55,8 @@ export function unitsOf(intervals: readonly Interval[]): RegisterUnits {
   const absences = gets
     .filter(({ operation }) => operation.value === null)
     .map((interval) => unitOf('absence', [interval]));
-  const readsOf = new Map<string | null, Interval[]>();
   const found = gets.filter(({ operation }) => operation.value !== null);
-  for (const reads of groupsOf(found, ({ operation }) => operation.value ?? '')) {
-    readsOf.set(reads[0]?.operation.value ?? '', reads);
-  }
+  const readsOf = Map.groupBy(found, ({ operation }) => operation.value);
   const puts: Unit[] = [];
   const impossible: Interval[] = [];
   for (const put of ofKind('put')) {

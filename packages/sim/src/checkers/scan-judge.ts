@@ -19,8 +19,8 @@
  * unknown outcome, so such appends are identified by value instead of by version.
  */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
-import type { CheckReport } from './check-report.ts';
-import { ScanReports } from './scan-reports.ts';
+import { type CheckReport, ReportBuilder } from './check-report.ts';
+import { countLeading } from './count-leading.ts';
 
 export interface ScannedRecord {
   readonly version: Version;
@@ -101,7 +101,12 @@ interface PartitionState {
 
 export class ScanJudge {
   readonly #partitions = new Map<string, PartitionState>();
-  readonly #reports = new ScanReports();
+  readonly #missing = new ReportBuilder('I3', 'scans return acknowledged writes');
+  readonly #gone = new ReportBuilder('I4', 'monotonic scans');
+  readonly #twice = new ReportBuilder('I9', 'scans are sorted and omit replaced records');
+  readonly #unwritten = new ReportBuilder('I9', 'scans return only written records');
+  readonly #notOnce = new ReportBuilder('I40', 'whole scans return each key once');
+  #scans = 0;
   #tick = 0;
 
   issue(partition: string, { key, value, isRetried }: IssuedWrite): void {
@@ -169,7 +174,7 @@ export class ScanJudge {
     if (issued === undefined) return;
     issued.outcome = outcome;
     if (outcome === 'fail' && issued.shownTick !== undefined)
-      this.#reports.unacknowledged(partition, key, `${value} was rejected after a scan had returned it`);
+      this.#unwritten.foundIn(partition, key, `${value} was rejected after a scan had returned it`);
   }
 
   /** Returns the `ago`-th newest acknowledged append, or undefined if there are fewer. */
@@ -191,7 +196,7 @@ export class ScanJudge {
     const state = this.#state(start.partition);
     const to = extent.isWhole ? undefined : records.at(-1)?.version;
     const byValue = new Map<string, ScannedRecord>();
-    this.#reports.judged();
+    this.#scans++;
     const mayEndWithKeys = extent.isReverse === true && !extent.isOnePage && start.from === undefined;
     this.#checkOrder(start, mayEndWithKeys ? withoutListedKeys(records) : records);
     this.#checkRecords(state, start, records, byValue);
@@ -208,14 +213,15 @@ export class ScanJudge {
   }
 
   reports(): CheckReport[] {
-    return this.#reports.reports();
+    const checks = [this.#missing, this.#gone, this.#twice, this.#unwritten, this.#notOnce];
+    return checks.map((check) => ({ ...check.report(), checked: this.#scans }));
   }
 
   #checkOrder({ partition }: ScanStart, records: readonly ScannedRecord[]): void {
     for (const [i, { version, key }] of records.entries()) {
       const before = records[i - 1]?.version;
       if (before !== undefined && compareVersions(before, version) >= 0)
-        this.#reports.twice(
+        this.#twice.foundIn(
           partition,
           key,
           `a scan returned ${formatVersion(version)} after ${formatVersion(before)}`,
@@ -236,17 +242,13 @@ export class ScanJudge {
       const text = formatVersion(version);
       const issued = state.issued.get(value);
       if (issued === undefined || issued.key !== key)
-        this.#reports.unacknowledged(
+        this.#unwritten.foundIn(
           partition,
           key,
           `a scan returned ${value} at ${text}, which was never written`,
         );
       else if (issued.outcome === 'fail')
-        this.#reports.unacknowledged(
-          partition,
-          key,
-          `a scan returned ${value} at ${text}, which was rejected`,
-        );
+        this.#unwritten.foundIn(partition, key, `a scan returned ${value} at ${text}, which was rejected`);
       const earlier = key === null ? byValue.get(value) : ofKey.get(key);
       const wasAcknowledged =
         key === null
@@ -254,13 +256,13 @@ export class ScanJudge {
           : compareVersions(keys.get(key)?.version ?? NO_VERSION, version) >= 0;
       if (earlier !== undefined && wasAcknowledged) {
         const at = formatVersion(earlier.version);
-        this.#reports.twice(
+        this.#twice.foundIn(
           partition,
           key,
           `a scan returned ${earlier.value} at ${at} and ${value} at ${text}`,
         );
       } else if (earlier !== undefined && key !== null && from === undefined)
-        this.#reports.notOnce(partition, key, `a whole scan returned ${earlier.value} and ${value}`);
+        this.#notOnce.foundIn(partition, key, `a whole scan returned ${earlier.value} and ${value}`);
       if (key !== null) ofKey.set(key, record);
       byValue.set(value, record);
     }
@@ -272,7 +274,9 @@ export class ScanJudge {
     byValue: ReadonlyMap<string, ScannedRecord>,
     to: Version | undefined,
   ): void {
-    const first = from === undefined ? 0 : firstFrom(state.appends, from.version);
+    const first = from
+      ? countLeading(state.appends, (one) => compareVersions(one.version, from.version) < 0)
+      : 0;
     for (let i = first; i < state.appends.length; i++) {
       const append = state.appends[i] as Acknowledged;
       if (to !== undefined && compareVersions(append.version, to) > 0) break;
@@ -280,14 +284,14 @@ export class ScanJudge {
       const found = byValue.get(append.value);
       const text = formatVersion(append.version);
       if (found === undefined)
-        this.#reports.missing(
+        this.#missing.foundIn(
           partition,
           null,
           `a scan missed ${append.value}, acknowledged earlier at ${text}`,
         );
       else if (compareVersions(found.version, append.version) !== 0) {
         const at = formatVersion(found.version);
-        this.#reports.missing(
+        this.#missing.foundIn(
           partition,
           null,
           `a scan returned ${append.value} at ${at}, acknowledged at ${text}`,
@@ -311,7 +315,7 @@ export class ScanJudge {
         if (compareVersions(found.version, version) >= 0) continue;
         const at = formatVersion(found.version);
         const what = isDelete ? 'deleted' : 'replaced';
-        this.#reports.missing(
+        this.#missing.foundIn(
           partition,
           key,
           `a scan returned ${found.value} at ${at}, ${what} earlier at ${text}`,
@@ -325,8 +329,8 @@ export class ScanJudge {
       if (openDeletes > 0) continue;
       if (highestDelete !== undefined && compareVersions(highestDelete, version) > 0) continue;
       const message = `a scan missed this key, written earlier at ${text}`;
-      if (isOnePage || (open === 0 && lastTick <= tick)) this.#reports.missing(partition, key, message);
-      else if (from === undefined) this.#reports.notOnce(partition, key, message);
+      if (isOnePage || (open === 0 && lastTick <= tick)) this.#missing.foundIn(partition, key, message);
+      else if (from === undefined) this.#notOnce.foundIn(partition, key, message);
     }
   }
 
@@ -346,7 +350,7 @@ export class ScanJudge {
       // The scan's range is sure to include every attempt of this append only if the append at the start of the range
       // was acknowledged before this one began.
       if (from !== undefined && from.tick > issued.tick) continue;
-      this.#reports.gone(partition, null, `a scan missed ${value}, which an earlier scan returned`);
+      this.#gone.foundIn(partition, null, `a scan missed ${value}, which an earlier scan returned`);
     }
   }
 
@@ -383,16 +387,4 @@ function insert(appends: Acknowledged[], one: Acknowledged): void {
   let at = appends.length;
   while (at > 0 && compareVersions((appends[at - 1] as Acknowledged).version, one.version) > 0) at--;
   appends.splice(at, 0, one);
-}
-
-/** Returns the index of the first append at or after this version. */
-function firstFrom(appends: readonly Acknowledged[], version: Version): number {
-  let low = 0;
-  let high = appends.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (compareVersions((appends[middle] as Acknowledged).version, version) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -33,7 +33,7 @@ export function checkTrimmed({ trims, finals }: History): CheckReport {
     for (const { version, value } of records) {
       if (version.counter > to) continue;
       const message = `${describeValue(value)} still exists at ${formatVersion(version)} after a trim to ${to}`;
-      builder.found(() => ({ partition, key: null, message, operations: [] }));
+      builder.foundIn(partition, null, message);
     }
   }
   return builder.report();

@@ -12,6 +12,7 @@ import { compareVersions, formatVersion, type Version } from '@mendlog/core';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/history-line.ts';
 import { type CheckReport, ReportBuilder } from './check-report.ts';
+import { countLeading } from './count-leading.ts';
 import { groupsOf, keyName } from './groups.ts';
 
 interface Link {
@@ -112,14 +113,15 @@ class Chain {
     const end = endOf(call);
     if (expected === null) {
       // The walk begins at the last write that preceded the call.
-      for (let i = Math.max(0, this.#countWhile(({ doneBy }) => doneBy < call.start) - 1); ; i++) {
+      const preceding = countLeading(this.links, ({ doneBy }) => doneBy < call.start);
+      for (let i = Math.max(0, preceding - 1); ; i++) {
         const write = this.links[i]?.write;
         if (write === undefined || write.start > end) break;
         if (write.op === 'put') return 'holds';
       }
       return this.#hiddenBy(end).some(({ op }) => op === 'put') ? 'hidden' : 'broken';
     }
-    const at = this.#countWhile(({ version }) => compareVersions(version, expected) < 0);
+    const at = countLeading(this.links, ({ version }) => compareVersions(version, expected) < 0);
     const [link, next] = [this.links[at], this.links[at + 1]];
     if (link === undefined || !isSame(link.version, expected) || link.write.op === 'delete') return 'holds';
     if (link.doneBy >= call.start || (next !== undefined && next.write.start <= end)) return 'holds';
@@ -132,18 +134,6 @@ class Chain {
 
   #hiddenBy(time: number): Operation[] {
     return this.#hidden.filter(({ start }) => start <= time);
-  }
-
-  /** Returns the number of leading links that pass the test, by binary search. */
-  #countWhile(passes: (link: Link) => boolean): number {
-    let [low, high] = [0, this.links.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const link = this.links[middle];
-      if (link !== undefined && passes(link)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }
 

@@ -9,6 +9,7 @@ import type { Scenario } from '../scenario.ts';
 import { Network } from '../world/network.ts';
 import { SimProcess } from '../world/process.ts';
 import type { World } from '../world/world.ts';
+import type { Disk } from './disk.ts';
 import { Machine, type NodeObserver } from './machine.ts';
 
 const SECRET = 'the secret of a simulated cluster';
@@ -114,6 +115,22 @@ export class Cluster {
       partition,
       machine?.disk.contents.catalog.get(partition)?.options.replicationFactor,
     );
+  }
+
+  /** Every disk that a machine has or has had. */
+  get disks(): Disk[] {
+    return this.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
+  }
+
+  /** Returns the highest trim watermark that any disk has flushed. */
+  trimmedTo(partition: string): number {
+    return Math.max(...this.disks.map(({ flushed }) => flushed.trimmedTo(partition)));
+  }
+
+  /** Like `trimmedTo`, but includes a drop that is so far only in a catalog. */
+  removedTo(partition: string): number {
+    const floors = this.disks.map(({ contents }) => contents.catalog.get(partition)?.floor ?? 0);
+    return Math.max(this.trimmedTo(partition), ...floors);
   }
 
   othersThan(machine: Machine): Machine[] {

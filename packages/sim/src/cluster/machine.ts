@@ -38,6 +38,22 @@ export interface NodeObserver extends StoreObserver {
   serving(machine: Machine, handlers: NodeHandlers): void;
 }
 
+const ignore = (): void => {};
+
+/** An observer that checks nothing, from which one that needs only a few hooks is built. */
+export const NO_CHECKS: NodeObserver = {
+  stored: ignore,
+  writing: () => ignore,
+  removing: () => ignore,
+  discarded: ignore,
+  adopted: ignore,
+  membershipStored: ignore,
+  catalogStored: ignore,
+  inSyncStored: ignore,
+  serving: ignore,
+  decisionsOf: () => undefined,
+};
+
 export interface MachineOptions {
   /**
    * Omits the node's condition (the state of its links and disk) from heartbeat responses.

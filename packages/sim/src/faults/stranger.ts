@@ -3,7 +3,7 @@
  * data, have none, or still be waiting for its other founders. Checks I17 on both sides.
  */
 import type { Cluster } from '../cluster/cluster.ts';
-import { Machine, type NodeObserver } from '../cluster/machine.ts';
+import { Machine, NO_CHECKS, type NodeObserver } from '../cluster/machine.ts';
 import { connectionsFrom, type FaultContext, lasting } from './fault.ts';
 
 const OWN_PARTITION = 'strangers';
@@ -44,22 +44,13 @@ export async function stranger(context: FaultContext): Promise<void> {
 /** Returns machines with the cluster's node IDs and options, on other ports. */
 function secondCluster({ world, network, scenario, machines }: Cluster, firstPort: number): Machine[] {
   const peers = Object.fromEntries(machines.map(({ id }, i) => [id, `http://127.0.0.1:${firstPort + i}`]));
-  const ignore = (): void => {};
   const observer: NodeObserver = {
+    ...NO_CHECKS,
     stored(_, groups) {
       for (const { partition } of groups)
         if (partition !== OWN_PARTITION)
           world.violated('I17', 'another cluster has stored a write', partition);
     },
-    writing: () => ignore,
-    removing: () => ignore,
-    discarded: ignore,
-    adopted: ignore,
-    membershipStored: ignore,
-    catalogStored: ignore,
-    inSyncStored: ignore,
-    serving: ignore,
-    decisionsOf: () => undefined,
   };
   return machines.map(({ id, nodeOptions }) => {
     const host = peers[id] ?? '';

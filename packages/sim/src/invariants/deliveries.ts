@@ -101,7 +101,7 @@ export class Deliveries {
     const { world } = this.#cluster;
     const positionOf = (record: LedgerRecord): number => this.#positions.get(recordName(record)) ?? -1;
     for (const partition of this.#promises.isOrdered ? partitions : []) {
-      /** Of the records delivered so far, the one that began last. */
+      /** The delivered record with the latest request time so far. */
       let latest: LedgerRecord | undefined;
       const delivered = this.#ledger.all(partition).filter((record) => positionOf(record) >= 0);
       for (const record of delivered.sort((a, b) => positionOf(a) - positionOf(b))) {
@@ -156,11 +156,9 @@ export class Deliveries {
   }
 
   #watermarks(partition: string): Record<TailGap['cause'], number> {
-    const disks = this.#cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
-    const floors = disks.map(({ contents }) => contents.catalog.get(partition)?.floor ?? 0);
     return {
-      trim: Math.max(...floors, ...disks.map(({ flushed }) => flushed.trimmedTo(partition))),
-      purge: Math.max(...disks.map(({ flushed }) => flushed.purgedTo(partition))),
+      trim: this.#cluster.removedTo(partition),
+      purge: Math.max(...this.#cluster.disks.map(({ flushed }) => flushed.purgedTo(partition))),
     };
   }
 

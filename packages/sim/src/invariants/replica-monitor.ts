@@ -211,7 +211,7 @@ export class ReplicaMonitor {
    * Checks that a node that counts toward this partition's quorums has the acknowledged live records of its lost disks.
    */
   inSync({ id, disk, lostDisks }: Machine, partition: string): void {
-    const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
+    const trimmedTo = this.#cluster.trimmedTo(partition);
     const missing = this.#ledger
       .live(partition, trimmedTo)
       .find(
@@ -229,7 +229,7 @@ export class ReplicaMonitor {
 
   /** Called before a purge or a partition discard. Call the returned function afterwards, to check what was removed. */
   removing(disk: Disk, partition: string): () => void {
-    const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
+    const trimmedTo = this.#cluster.trimmedTo(partition);
     const live = this.#ledger.live(partition, trimmedTo);
     const held = new Set(live.filter((record) => disk.holds(record)));
     const purgedBefore = disk.flushed.purgedTo(partition);
@@ -268,7 +268,7 @@ export class ReplicaMonitor {
     if (record !== undefined && record.acknowledgedMs === Number.POSITIVE_INFINITY)
       Object.assign(record, { ...write, acknowledgedMs: this.#cluster.world.scheduler.nowMs });
     const holders = this.#holdersOf(stored);
-    if (holders.length >= needed || (isCarried && this.#allDisks().some((disk) => carries(disk, stored))))
+    if (holders.length >= needed || (isCarried && this.#cluster.disks.some((disk) => carries(disk, stored))))
       return;
     this.#violated(
       'I1',
@@ -319,10 +319,6 @@ export class ReplicaMonitor {
     return Math.min(
       ...this.#cluster.machines.map((machine) => this.#cluster.currentReplicasOf(partition, machine).length),
     );
-  }
-
-  #allDisks(): Disk[] {
-    return this.#cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
   }
 
   #violated(invariant: string, message: string, partition: string): void {

@@ -287,13 +287,7 @@ export class SerialMonitor {
   }
 
   #trimmedTo(): number {
-    const disks = this.#cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
-    const partition = this.#partition;
-    return Math.max(
-      ...disks.map(({ flushed, contents }) =>
-        Math.max(flushed.trimmedTo(partition), contents.catalog.get(partition)?.floor ?? 0),
-      ),
-    );
+    return this.#cluster.removedTo(this.#partition);
   }
 
   #violated(invariant: string, message: string): void {

@@ -6,7 +6,7 @@
  */
 import { textCodec } from '@mendlog/client';
 import { itemsOf, toMendlogError } from '@mendlog/core';
-import type { Machine, NodeObserver } from '../cluster/machine.ts';
+import { type Machine, NO_CHECKS, type NodeObserver } from '../cluster/machine.ts';
 import { restored } from '../faults/disk-faults.ts';
 import type { Snapshot } from '../faults/fault.ts';
 import { atomicWriteOf } from '../workloads/serial-client.ts';
@@ -33,11 +33,7 @@ export async function checkRestore(
   await Promise.all(machines.map((machine) => machine.start()));
   const client = cluster.connect('restorer');
   const partition = client.partition(name, { codec: textCodec });
-  const scan = async (): Promise<string[]> => {
-    const versions: string[] = [];
-    for await (const { version } of partition.scan()) versions.push(version);
-    return versions;
-  };
+  const scan = (): Promise<string[]> => Array.fromAsync(partition.scan(), ({ version }) => version);
   /** The cluster may still be starting, or be short of capacity. */
   const retried = async <Result>(call: () => Promise<Result>): Promise<Result> => {
     for (let left = ATTEMPTS_MAX; ; left--) {
@@ -79,23 +75,10 @@ export async function checkRestore(
 
 /** Takes the place of the monitors, which assume that nothing acknowledged is ever lost. */
 function recordingIn(ledger: RecordLedger): NodeObserver {
-  const ignore = (): void => {};
   return {
+    ...NO_CHECKS,
     stored(_, groups) {
       for (const group of groups) for (const frame of itemsOf(group)) ledger.offered(group.partition, frame);
     },
-    writing: () => ignore,
-    removing: () => ignore,
-    discarded: ignore,
-    adopted: ignore,
-    membershipStored: ignore,
-    catalogStored: ignore,
-    inSyncStored: ignore,
-    decisionsOf: () => ({
-      catalogChange: () => ({ step: ignore, promised: ignore, abandoned: ignore }),
-      retentionPass: () => ignore,
-      rulePass: () => ignore,
-    }),
-    serving: ignore,
   };
 }

@@ -1,6 +1,5 @@
 /** Scripts of changes to a partition's catalog entry that compete with each other, with writes and with reads. */
 
-import { MendlogError } from '@mendlog/core';
 import type { NodeHandlers } from '@mendlog/node/internal';
 import type { World } from '../world/world.ts';
 import {
@@ -20,7 +19,11 @@ const [FIRST, SECOND] = [1001, 1002];
 export const CATALOG_SCRIPTS: Scripts = {
   async 'a catalog entry that only a minority has accepted is not committed'(world) {
     const s = await startWithPartition(world, 'abcde');
-    const end = refuseRequests(s, 'cde', ({ promise }) => promise === undefined);
+    const end = s.refuseIf(
+      'cde',
+      ['peer.mergeCatalog'],
+      ({ promise }: CatalogRequest) => promise === undefined,
+    );
     await configure(s, 'a', FIRST);
     end();
     await configureWithout(s, 'ab', 'c', SECOND);
@@ -28,7 +31,7 @@ export const CATALOG_SCRIPTS: Scripts = {
 
   async 'a catalog change completes an entry that was accepted and never announced'(world) {
     const s = await startWithPartition(world, 'abc');
-    const end = refuseRequests(s, 'bc', isAnnouncement);
+    const end = s.refuseIf('bc', ['peer.mergeCatalog'], isAnnouncement);
     await configure(s, 'a', FIRST);
     end();
     await configureWithout(s, 'a', 'c', SECOND);
@@ -78,7 +81,7 @@ export const CATALOG_SCRIPTS: Scripts = {
 
   async 'a replica serves no read while it does not know whether its partition has moved'(world) {
     const s = await startWithOneReplica(world, 'abc');
-    refuseRequests(s, 'a', isAnnouncement);
+    s.refuseIf('a', ['peer.mergeCatalog'], isAnnouncement);
     // The entry is committed, although its proposer reports an unknown outcome.
     await createOnThree(s, 'b');
     await putWithoutFirstReplica(s);
@@ -140,17 +143,6 @@ async function succeeds(s: ScriptedCluster, change: () => Promise<unknown>): Pro
 
 function isAnnouncement({ promise, accept }: CatalogRequest): boolean {
   return promise === undefined && accept === undefined;
-}
-
-/** Makes the nodes refuse some catalog requests. Returns a function that ends it. */
-function refuseRequests(
-  s: ScriptedCluster,
-  ids: string,
-  isRefused: (request: CatalogRequest) => boolean,
-): () => void {
-  return s.intercept(ids, ['peer.mergeCatalog'], (serve, request: CatalogRequest) =>
-    isRefused(request) ? Promise.reject(new MendlogError('OVERLOADED', 'refused by a script')) : serve(),
-  );
 }
 
 /**

@@ -11,7 +11,7 @@ import {
   ScriptedCluster,
   type Scripts,
 } from './scripted-cluster.ts';
-import { refusal, STORES } from './serial-steps.ts';
+import { STORES } from './serial-steps.ts';
 
 const KEYED = { idempotencyKey: 'key' };
 
@@ -83,8 +83,8 @@ export const IDEMPOTENCY_SCRIPTS: Scripts = {
   async 'a batch of idempotency keys is not acknowledged after another node has repeated its append'(world) {
     const { s, atA, end } = await startHeldBatch(world);
     // The first retry only completes the record. The second replaces it.
-    const endRefusal = s.intercept('bc', ['peer.write', ...STORES], (serve, { packed }: Batch) =>
-      asBuffer(packed).includes('"attempt":1,"written"') ? Promise.reject(refusal()) : serve(),
+    const endRefusal = s.refuseIf('bc', ['peer.write', ...STORES], ({ packed }: Batch) =>
+      asBuffer(packed).includes('"attempt":1,"written"'),
     );
     const repeated = await atA.append('keyed', KEYED);
     endRefusal();

@@ -28,10 +28,9 @@ import {
   expectOk,
   mentions,
   put,
-  refusal,
   refusePublishing,
-  refuseStores,
   SERIAL,
+  STORES,
   startRivals,
   startSerial,
   TRIMMED_SERIAL,
@@ -62,7 +61,7 @@ export const REGISTER_SCRIPTS: Scripts = {
 
   async 'a restore decides a proposal that was replaced, unless a backup has its successor'(world) {
     const { s, atA, atB, endFaults } = await startRivals(world);
-    const endRefusal = refuseStores(s, 'bc', (input) => mentions(input, 'replaced'));
+    const endRefusal = s.refuseIf('bc', STORES, (input) => mentions(input, 'replaced'));
     required((await atA.write(append('replaced'))).outcome === 'unknown', 'the proposal was decided');
     const backups = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
     await expectOk(atB.write(append('successor')));
@@ -85,7 +84,7 @@ export const REGISTER_SCRIPTS: Scripts = {
     const backups = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
     const endRefusals = [
       s.refuse('abc', ...HEALING_CALLS),
-      refuseStores(s, 'b', (input) => mentions(input, 'missed')),
+      s.refuseIf('b', STORES, (input) => mentions(input, 'missed')),
     ];
     for (const value of ['missed', 'kept']) await expectOk(client.write(put(value, value)));
     await s.sleep(300);
@@ -96,7 +95,7 @@ export const REGISTER_SCRIPTS: Scripts = {
 
   async 'a restored idempotency key counts only if its write has survived'(world) {
     const { s, client, restore } = await startBackup(world);
-    const endRefusal = refuseStores(s, 'b', (input) => mentions(input, 'lost'));
+    const endRefusal = s.refuseIf('b', STORES, (input) => mentions(input, 'lost'));
     await expectOk(client.write({ ...append('lost'), idempotencyKey: 'once' }));
     await restore(endRefusal, usedKeysOf(SERIAL));
   },
@@ -106,9 +105,7 @@ export const REGISTER_SCRIPTS: Scripts = {
 async function startWithSharedBatch(world: World, name: string) {
   const s = await ScriptedCluster.start(world, 'abc', { partitions: [name] });
   // The sweeper cannot list the shared partition, so the register stays there.
-  s.intercept('abc', ['peer.listKeys'], (serve, input) =>
-    mentions(input, name) ? serve() : Promise.reject(refusal()),
-  );
+  s.refuseIf('abc', ['peer.listKeys'], (input) => !mentions(input, name));
   await proposeInShared(s, name, 'shared', 0);
   return { s, client: clientOf(s, 1) };
 }
@@ -144,9 +141,8 @@ async function startBackup(world: World) {
   const early = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
   s.refuse('abc', ...HEALING_CALLS);
   const restore = async (endRefusal: () => void, ahead: string): Promise<void> => {
-    const endIsolation = s.intercept('abc', HEALING_CALLS, (serve, input) =>
-      mentions(input, ahead) && !mentions(input, SERIAL) ? serve() : Promise.reject(refusal()),
-    );
+    const isOther = (input: unknown) => !mentions(input, ahead) || mentions(input, SERIAL);
+    const endIsolation = s.refuseIf('abc', HEALING_CALLS, isOther);
     await s.repair('a', ahead);
     await s.sleep(300);
     const late = snapshotOf(world, s.machine('b'));

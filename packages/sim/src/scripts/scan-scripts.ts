@@ -81,7 +81,8 @@ export const SCAN_SCRIPTS: Scripts = {
       const counts = (await client.query<{ n: number }>('accounts', '* | stats count() n')).rows.map(
         ({ n }) => n,
       );
-      for (const reverse of [false, true]) counts.push((await collect(partition.scan({ reverse }))).length);
+      for (const reverse of [false, true])
+        counts.push((await Array.fromAsync(partition.scan({ reverse }))).length);
       if (counts.some((n) => n !== KEYS.length))
         world.violated('I40', `${KEYS.length} keys count as ${counts}`);
     });
@@ -97,8 +98,8 @@ export const SCAN_SCRIPTS: Scripts = {
         { put: 'k2099', value: -i },
       ]);
     await readBeside(transfer, async () => {
-      const sum = (await collect(partition.entries())).reduce((all, { value }) => all + value, 0);
-      const old = await collect(partition.scan({ to })).catch(() => KEYS);
+      const sum = (await Array.fromAsync(partition.entries())).reduce((all, { value }) => all + value, 0);
+      const old = await Array.fromAsync(partition.scan({ to })).catch(() => KEYS);
       if (sum !== 0 || old.length < KEYS.length)
         world.violated('I39', `the sum is ${sum}, of ${old.length} keys`);
     });
@@ -150,7 +151,7 @@ export const SCAN_SCRIPTS: Scripts = {
     const pool = poolOf(reader);
     const read = pool.read.bind(pool);
     pool.read = (...call) => read(...call).finally(replaceAll);
-    const rounds = (await collect(reader.partition(documents.name).entries())).map(({ value }) =>
+    const rounds = (await Array.fromAsync(reader.partition(documents.name).entries())).map(({ value }) =>
       Number(value),
     );
     if (rounds.length !== 4 || new Set(rounds).size !== 1)
@@ -196,10 +197,4 @@ async function checkScan(s: ScriptedCluster, id: string): Promise<ScannedRecord[
   s.recorder.scans.judge(start, records, { isWhole: true, isOnePage: true });
   s.checkHistories();
   return records;
-}
-
-async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const all: Item[] = [];
-  for await (const item of items) all.push(item);
-  return all;
 }

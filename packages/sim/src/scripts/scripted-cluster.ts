@@ -177,8 +177,13 @@ export class ScriptedCluster implements WorkloadContext {
 
   /** Makes the nodes refuse these calls without serving them. Returns a function that ends it. */
   refuse(ids: string, ...calls: CallName[]): () => void {
-    return this.intercept(ids, calls, () =>
-      Promise.reject(new MendlogError('OVERLOADED', 'refused by a script')),
+    return this.refuseIf(ids, calls, () => true);
+  }
+
+  /** Like `refuse`, for the calls whose input matches. */
+  refuseIf(ids: string, calls: readonly CallName[], matches: (input: never) => boolean): () => void {
+    return this.intercept(ids, calls, (serve, input) =>
+      matches(input) ? Promise.reject(new MendlogError('OVERLOADED', 'refused by a script')) : serve(),
     );
   }
 

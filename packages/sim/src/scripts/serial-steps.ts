@@ -1,6 +1,5 @@
 /** Steps that the scripts of serial partitions share. */
 import { serialize } from 'node:v8';
-import { MendlogError } from '@mendlog/core';
 import { BALLOTS_PARTITION, ballotsOf } from '@mendlog/core/extensions';
 import type { SerialCall, SerialRequest } from '../invariants/serial-call.ts';
 import { SerialClient } from '../workloads/serial-client.ts';
@@ -97,21 +96,9 @@ export function mentions(input: unknown, text: string): boolean {
   return serialize(input).includes(text);
 }
 
-export function refusal(): MendlogError {
-  return new MendlogError('OVERLOADED', 'refused by a script');
-}
-
 /** Makes the nodes refuse the records that contain a text, except in a register. Returns a function that ends it. */
 export function refusePublishing(s: ScriptedCluster, ids: string, text: string): () => void {
-  return refuseStores(s, ids, (input) => mentions(input, text) && !mentions(input, BALLOTS_PARTITION));
-}
-
-export function refuseStores(
-  s: ScriptedCluster,
-  ids: string,
-  matches: (input: unknown) => boolean,
-): () => void {
-  return s.intercept(ids, STORES, (serve, input) => (matches(input) ? Promise.reject(refusal()) : serve()));
+  return s.refuseIf(ids, STORES, (input) => mentions(input, text) && !mentions(input, BALLOTS_PARTITION));
 }
 
 /** Lets a held evaluation go on, and waits until a register has its proposal, which contains a text. */

@@ -11,8 +11,7 @@ import { formatVersion, toMendlogError } from '@mendlog/core';
 import { Deliveries } from '../invariants/deliveries.ts';
 import { compareClaims } from '../invariants/record-ledger.ts';
 import { losesData } from '../scenario.ts';
-import type { Random } from '../world/random.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 const PARTITION = 'held-1';
 const NAME = 'archive';
@@ -26,9 +25,7 @@ interface Process {
   readonly stop: AbortController;
 }
 
-export class ConsumersWorkload implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #operator: Client;
+export class ConsumersWorkload extends ClientWorkload {
   readonly #handled = new Set<string>();
   readonly #deliveries: Deliveries;
   readonly #processes = new Map<number, Process>();
@@ -37,20 +34,17 @@ export class ConsumersWorkload implements Workload {
   /** When the partition was configured to wait for the consumer. Tombstones from before then may have been purged. */
   #heldSinceMs = Number.POSITIVE_INFINITY;
   #appended = 0;
-  readonly #random: Random;
   readonly #isPattern: boolean;
 
   constructor(context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf('consumers');
-    this.#isPattern = this.#random.chance(0.3);
-    this.#context = context;
+    super(context, 'operator', 'consumers');
+    this.#isPattern = this.random.chance(0.3);
     this.#deliveries = new Deliveries('consumer', context);
-    this.#operator = context.cluster.connect('operator');
   }
 
   async step(): Promise<void> {
-    const { scheduler } = this.#context.cluster.world;
-    const random = this.#random;
+    const { scheduler } = this.world;
+    const random = this.random;
     if (this.#heldSinceMs === Number.POSITIVE_INFINITY) await this.#configure();
     if (random.chance(0.5)) this.#restart(random.between(1, 2));
     const pause = scheduler.sleep(random.below(800));
@@ -58,7 +52,7 @@ export class ConsumersWorkload implements Workload {
   }
 
   async read(): Promise<boolean> {
-    const { world } = this.#context.cluster;
+    const { world } = this;
     this.#restart(1);
     await world.eventually('I21', () => {
       const missing = this.#missing();
@@ -68,22 +62,22 @@ export class ConsumersWorkload implements Workload {
     return true;
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     for (const { stop } of this.#processes.values()) stop.abort();
-    await this.#operator.close();
+    await super.close();
   }
 
   async #configure(): Promise<void> {
-    const { recorder, cluster } = this.#context;
-    const options = { retention: { maxRecords: this.#random.of([0, 2, 8]) }, waitFor: NAME };
+    const { recorder, cluster } = this;
+    const options = { retention: { maxRecords: this.random.of([0, 2, 8]) }, waitFor: NAME };
     const { outcome } = await recorder.attempt('change', () =>
-      this.#operator.partition(PARTITION).update(options),
+      this.client.partition(PARTITION).update(options),
     );
     if (outcome === 'ok') this.#heldSinceMs = cluster.world.scheduler.nowMs;
   }
 
   #missing(): string[] {
-    return this.#context.monitors.ledger
+    return this.monitors.ledger
       .all(PARTITION)
       .filter(({ acknowledgedMs, requestedMs, isTombstone }) =>
         isTombstone && requestedMs <= this.#heldSinceMs ? false : acknowledgedMs < Number.POSITIVE_INFINITY,
@@ -94,11 +88,10 @@ export class ConsumersWorkload implements Workload {
   }
 
   #restart(number: number): void {
-    const { cluster } = this.#context;
-    const { world } = cluster;
+    const { cluster, world } = this;
     const before = this.#processes.get(number);
     // A client that is disconnected first can neither commit nor release, like a process that has crashed.
-    const isCrash = this.#random.chance(0.3);
+    const isCrash = this.random.chance(0.3);
     if (isCrash && before !== undefined) poolOf(before.client).close();
     before?.stop.abort();
     const client = before === undefined || isCrash ? cluster.connect(`consumer${number}`) : before.client;
@@ -106,14 +99,14 @@ export class ConsumersWorkload implements Workload {
     this.#processes.set(number, { client, stop });
     const handle: ConsumeHandler<{ readonly version: string }> = async (records, { signal }) => {
       for (const { version } of records) this.#deliveries.add(PARTITION, version);
-      await world.scheduler.sleep(this.#random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
-      if (this.#random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
+      await world.scheduler.sleep(this.random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
+      if (this.random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
       for (const { version } of records) this.#handled.add(version);
       world.count('batch consumed');
       world.trace.note('consumer', `${number} handles ${PARTITION} ${records.map(({ version }) => version)}`);
     };
     const options = {
-      batchRecordsMax: this.#random.of([3, 20, 1000]),
+      batchRecordsMax: this.random.of([3, 20, 1000]),
       signal: stop.signal,
       onError() {},
       onGap() {},
@@ -133,41 +126,39 @@ export class ConsumersWorkload implements Workload {
    * Skipped in runs that lose data, where the record could be lost with that disk.
    */
   async #appendAtOne(): Promise<void> {
-    const { recorder, cluster } = this.#context;
+    const { recorder, cluster } = this;
     if (losesData(cluster.scenario)) return;
     const value = `one.${++this.#appended}`;
-    const partition = this.#operator.partition(PARTITION, { codec: textCodec });
+    const partition = this.client.partition(PARTITION, { codec: textCodec });
     await recorder.record({ client: 0, op: 'append', partition: PARTITION, key: null, value }, () =>
       partition.append(value, { consistency: 'ONE' }),
     );
   }
 
   async #put(): Promise<void> {
-    const { recorder } = this.#context;
-    const key = this.#random.of(KEYS);
-    const { outcome } = await recorder.attempt('change', () => this.#operator.partition(LISTED).put(key, 0));
+    const { recorder } = this;
+    const key = this.random.of(KEYS);
+    const { outcome } = await recorder.attempt('change', () => this.client.partition(LISTED).put(key, 0));
     if (outcome === 'ok') this.#existing.add(key);
   }
 
   async #delete(): Promise<void> {
-    const partition = this.#operator.partition(LISTED);
-    const keys = DELETED_KEYS.filter(() => this.#random.chance(0.4));
-    await this.#context.recorder.attempt('change', () =>
+    const partition = this.client.partition(LISTED);
+    const keys = DELETED_KEYS.filter(() => this.random.chance(0.4));
+    await this.recorder.attempt('change', () =>
       Promise.all(keys.map((key) => partition.delete(key, { consistency: 'ONE' }))),
     );
   }
 
   async #list(): Promise<void> {
-    const { recorder, cluster } = this.#context;
+    const { recorder, cluster } = this;
     const existing = [...this.#existing];
     const listed: string[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
       // List the keys in pages of two, until a page is empty.
       for (let count = -1; count < listed.length;) {
         count = listed.length;
-        for await (const { key } of this.#operator
-          .partition(LISTED)
-          .entries({ after: listed.at(-1), limit: 2 }))
+        for await (const { key } of this.client.partition(LISTED).entries({ after: listed.at(-1), limit: 2 }))
           listed.push(key);
       }
     });

@@ -4,34 +4,25 @@
  * the replicas from converging.
  */
 
-import type { Client } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Random } from '../world/random.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 const RESUME_MS = 500;
 
-export class ControlsWorkload implements Workload {
-  readonly #cluster: Cluster;
-  readonly #client: Client;
+export class ControlsWorkload extends ClientWorkload {
   #isActing = false;
-  #isClosed = false;
   /** The number of resume calls that are in flight or have failed, and so may still take effect at any time. */
   #resumesInDoubt = 0;
-  readonly #random: Random;
 
-  constructor({ cluster }: WorkloadContext) {
-    this.#random = cluster.world.randomOf('controls');
-    this.#cluster = cluster;
-    this.#client = cluster.connect('repair operator');
+  constructor(context: WorkloadContext) {
+    super(context, 'repair operator', 'controls');
     void this.#keepResuming();
   }
 
   async step(): Promise<void> {
-    const { world, machines } = this.#cluster;
+    const { world, machines } = this.cluster;
     const { scheduler } = world;
-    const random = this.#random;
+    const random = this.random;
     await scheduler.sleep(1 + random.below(5));
     const machine = random.of(machines);
     const { node } = machine;
@@ -39,7 +30,7 @@ export class ControlsWorkload implements Workload {
     const id = jobs().find(({ status }) => status === 'RUNNING')?.id;
     if (id === undefined) return;
     const action = random.of(['pauseJob', 'cancelJob', 'pauseRepair'] as const);
-    const { cluster: admin } = this.#client;
+    const { cluster: admin } = this.client;
     const mayResume = this.#resumesInDoubt > 0;
     this.#isActing = true;
     const isDone = await this.#attempt(action === 'pauseRepair' ? admin.pauseRepair() : admin[action](id));
@@ -58,21 +49,16 @@ export class ControlsWorkload implements Workload {
     await this.#resume();
   }
 
-  close(): Promise<void> {
-    this.#isClosed = true;
-    return this.#client.close();
-  }
-
   async #keepResuming(): Promise<void> {
-    while (!this.#isClosed) {
-      await this.#cluster.world.scheduler.sleep(RESUME_MS);
+    while (!this.isClosed) {
+      await this.world.scheduler.sleep(RESUME_MS);
       await this.#resume();
     }
   }
 
   async #resume(): Promise<void> {
-    const { cluster: admin } = this.#client;
-    const { nodes } = await this.#client.health();
+    const { cluster: admin } = this.client;
+    const { nodes } = await this.client.health();
     if (this.#isActing) return;
     const calls = [
       ...(nodes.some(({ isRepairPaused }) => isRepairPaused) ? [admin.resumeRepair()] : []),
@@ -92,7 +78,7 @@ export class ControlsWorkload implements Workload {
     } catch (thrown) {
       const { code, message } = toMendlogError(thrown);
       if (code === 'INTERNAL' || code === 'BAD_REQUEST')
-        this.#cluster.world.violated('I8', `job control fails with ${code}: ${message}`);
+        this.world.violated('I8', `job control fails with ${code}: ${message}`);
       return false;
     }
   }

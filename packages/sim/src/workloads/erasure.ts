@@ -190,9 +190,7 @@ class ErasingCalls {
       : client
           .partition(this.#partition, { codec: textCodec })
           .scan({ ...QUORUM, reverse: random.chance(0.3) });
-    const values = new Set<string>();
-    for await (const { value } of records) values.add(value);
-    return values;
+    return new Set(await Array.fromAsync<{ value: string }, string>(records, ({ value }) => value));
   }
 
   #expectNoEraser(value: string): void {

@@ -15,8 +15,7 @@ import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
 import { Deliveries } from '../invariants/deliveries.ts';
-import type { Random } from '../world/random.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 const WORKERS = [1, 2, 3];
 const CONCURRENCY = 2;
@@ -32,9 +31,7 @@ interface Worker {
   readonly ended: Promise<void>;
 }
 
-export class GroupsWorkload implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #operator: Client;
+export class GroupsWorkload extends ClientWorkload {
   readonly #workers = new Map<number, Worker>();
   /** The acknowledged records, as `PARTITION/VERSION`. */
   #acknowledged: string[] = [];
@@ -42,19 +39,16 @@ export class GroupsWorkload implements Workload {
   readonly #deliveries: Deliveries;
   /** Partitions with a failed drop, which may still take effect. */
   readonly #doomed = new Set<string>();
-  readonly #random: Random;
 
   constructor(context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf('groups');
-    this.#context = context;
+    super(context, 'operator', 'groups');
     this.#deliveries = new Deliveries('worker', context);
-    this.#operator = context.cluster.connect('operator');
     for (const number of WORKERS) this.#start(number);
   }
 
   async step(): Promise<void> {
-    const { scheduler } = this.#context.cluster.world;
-    const random = this.#random;
+    const { scheduler } = this.world;
+    const random = this.random;
     if (random.chance(0.05)) {
       const number = random.of(WORKERS);
       const before = this.#workers.get(number);
@@ -75,8 +69,8 @@ export class GroupsWorkload implements Workload {
       );
       return record && `no worker has handled ${record}`;
     };
-    await this.#context.cluster.world.eventually('I29', missing);
-    const { partitions } = this.#context.monitors.ledger;
+    await this.world.eventually('I29', missing);
+    const { partitions } = this.monitors.ledger;
     this.#deliveries.checkOrder(partitions);
     return true;
   }
@@ -92,14 +86,14 @@ export class GroupsWorkload implements Workload {
     await this.#checkDeploy();
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await this.#stopAll();
-    await this.#operator.close();
+    await super.close();
   }
 
   /** Checks that `attemptsMax` holds while two failing partitions alternate in a worker's only slot. */
   async #checkAttempts(): Promise<void> {
-    const { world } = this.#context.cluster;
+    const { world } = this;
     let [attempts, isDone] = [0, false];
     await this.#fill('bad', 2);
     const fail = (): never => {
@@ -122,7 +116,7 @@ export class GroupsWorkload implements Workload {
    * partition.
    */
   async #checkSlots(): Promise<void> {
-    const { world } = this.#context.cluster;
+    const { world } = this;
     let busy = 0;
     await this.#fill('slow', 2);
     const work = async (): Promise<void> => {
@@ -143,7 +137,7 @@ export class GroupsWorkload implements Workload {
    * a worker runs, and one while nothing dispatches.
    */
   async #checkLateRecords(): Promise<void> {
-    const { world, machines } = this.#context.cluster;
+    const { world, machines } = this.cluster;
     let handled = 0;
     const until = (count: number, timeoutMs?: number): Promise<unknown> =>
       world.eventually('I29', () => (handled >= count ? undefined : 'a late record is not found'), timeoutMs);
@@ -174,7 +168,7 @@ export class GroupsWorkload implements Workload {
 
   /** Checks that a gap is reported for a partition that was written and emptied while no worker ran. */
   async #checkRemoval(): Promise<void> {
-    const { world } = this.#context.cluster;
+    const { world } = this;
     let [hasRun, hasGap] = [false, false];
     const options = { onCaughtUp: () => (hasRun = true), onGap: () => (hasGap = true) };
     {
@@ -184,7 +178,7 @@ export class GroupsWorkload implements Workload {
       );
     }
     await world.scheduler.sleep(1000);
-    const partition = this.#operator.partition('brief.0');
+    const partition = this.client.partition('brief.0');
     await partition.trim((await partition.append(0)).id);
     await world.scheduler.sleep(500);
     await using _worker = this.#oneSlot('brief', () => {}, options);
@@ -193,7 +187,7 @@ export class GroupsWorkload implements Workload {
 
   /** Checks that a lease gets at most one owner although every node acts as the consumers' coordinator at once. */
   async #checkRivalCoordinators(): Promise<void> {
-    const { world, machines } = this.#context.cluster;
+    const { world, machines } = this.cluster;
     const granted = await Promise.all(
       machines.map(({ id, node }) =>
         node?.extensions.consumers.registry.renew(
@@ -208,7 +202,7 @@ export class GroupsWorkload implements Workload {
 
   /** Checks that an owner keeps its lease by renewing it at one node, while a rival asks another node for it. */
   async #checkRenewalElsewhere(): Promise<void> {
-    const { world, machines } = this.#context.cluster;
+    const { world, machines } = this.cluster;
     const replicas = machines[0]?.node?.replica.placement.replicaSet(CONSUMERS_PARTITION) ?? [];
     const [first, second] = machines
       .filter(({ id }) => replicas.includes(id))
@@ -224,7 +218,7 @@ export class GroupsWorkload implements Workload {
   }
 
   async #fill(prefix: string, partitions: number): Promise<void> {
-    for (let i = 0; i < partitions; i++) await this.#operator.partition(`${prefix}.${i}`).append(0);
+    for (let i = 0; i < partitions; i++) await this.client.partition(`${prefix}.${i}`).append(0);
   }
 
   #oneSlot(
@@ -234,7 +228,7 @@ export class GroupsWorkload implements Workload {
   ): AsyncDisposable {
     const stop = new AbortController();
     const settings = { ...options, concurrency: 1, signal: stop.signal, onError(): void {} };
-    const ended = this.#operator.consume(
+    const ended = this.client.consume(
       `${prefix}.*`,
       prefix,
       (_, { partition }) => handle(partition),
@@ -250,14 +244,14 @@ export class GroupsWorkload implements Workload {
 
   async #drop(name: string): Promise<void> {
     this.#acknowledged = this.#acknowledged.filter((record) => !record.startsWith(`${name}/`));
-    await this.#operator
+    await this.client
       .partition(name)
       .drop()
       .catch(() => this.#doomed.add(name));
   }
 
   async #checkDeploy(): Promise<void> {
-    const { world, machines } = this.#context.cluster;
+    const { world, machines } = this.cluster;
     const handled = (): string[] => this.#handled.filter((record) => record.startsWith('group.backlog'));
     await Promise.all(Array.from({ length: BACKLOG }, () => this.#append('group.backlog')));
     this.#start(1);
@@ -265,7 +259,7 @@ export class GroupsWorkload implements Workload {
       handled().length > 0 ? undefined : 'a new partition is not consumed',
     );
     await this.#stopAll();
-    await this.#random.of(machines).shutDown();
+    await this.random.of(machines).shutDown();
     this.#start(2);
     await this.read();
     const repeats = handled().length - new Set(handled()).size;
@@ -279,15 +273,14 @@ export class GroupsWorkload implements Workload {
   }
 
   async #append(name: string): Promise<void> {
-    await this.#context.recorder.attempt('change', async () => {
-      const { version } = await this.#operator.partition(name).append(0);
+    await this.recorder.attempt('change', async () => {
+      const { version } = await this.client.partition(name).append(0);
       if (!this.#doomed.has(name)) this.#acknowledged.push(`${name}/${version}`);
     });
   }
 
   #start(number: number): void {
-    const { cluster } = this.#context;
-    const { world } = cluster;
+    const { cluster, world } = this;
     const [client, stop] = [cluster.connect(`consumer${number}`), new AbortController()];
     let running = 0;
     const ended = client
@@ -297,10 +290,10 @@ export class GroupsWorkload implements Workload {
         async (records, { partition, markHandled }) => {
           for (const { version } of records) this.#deliveries.add(partition, version);
           if (++running > CONCURRENCY) world.violated('I29', `worker ${number} runs ${running} handlers`);
-          await world.scheduler.sleep(this.#random.of([5, 50, 200]));
+          await world.scheduler.sleep(this.random.of([5, 50, 200]));
           running--;
           for (const record of records) {
-            if (partition.includes('failing') || this.#random.chance(0.05))
+            if (partition.includes('failing') || this.random.chance(0.05))
               throw new Error('the handler fails');
             this.#handled.push(`${partition}/${record.version}`);
             markHandled(record);

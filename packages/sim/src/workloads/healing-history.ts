@@ -5,13 +5,10 @@
  * incident ends, and each node's entries have copies on other nodes and number at most HISTORY_ENTRIES_MAX.
  */
 
-import type { Client } from '@mendlog/client';
 import { HISTORY_ENTRIES_MAX, type HistoryEntry, totalOf } from '@mendlog/core/repair';
-import type { Cluster } from '../cluster/cluster.ts';
 import type { Machine } from '../cluster/machine.ts';
-import type { Random } from '../world/random.ts';
 import { attempt } from './attempt.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 const SOURCES = [
   ['hints-replayed', 'write'],
@@ -21,43 +18,33 @@ const SOURCES = [
 const COPIES = 2;
 const HOUR_MS = 3_600_000;
 
-export class HealingHistoryWorkload implements Workload {
-  readonly #cluster: Cluster;
-  readonly #client: Client;
+export class HealingHistoryWorkload extends ClientWorkload {
   readonly #isOverfilled: boolean;
-  readonly #random: Random;
 
-  constructor({ cluster }: WorkloadContext) {
-    this.#random = cluster.world.randomOf('healing history');
-    this.#cluster = cluster;
-    this.#client = cluster.connect('history operator');
-    this.#isOverfilled = this.#random.chance(0.25);
+  constructor(context: WorkloadContext) {
+    super(context, 'history operator', 'healing history');
+    this.#isOverfilled = this.random.chance(0.25);
     if (this.#isOverfilled) this.#overfill();
   }
 
   async step(): Promise<void> {
-    const { scheduler } = this.#cluster.world;
-    const random = this.#random;
-    await scheduler.sleep(random.below(6000));
+    const { world, random } = this;
+    await world.scheduler.sleep(random.below(6000));
     await this.#read();
   }
 
   async epilogue(): Promise<void> {
-    const { world, machines } = this.#cluster;
+    const { world, machines } = this.cluster;
     await world.eventually('I26', async () => {
       await world.scheduler.sleep(1000);
       return machines.map((machine) => this.#problemOn(machine)).find(Boolean) ?? (await this.#read());
     });
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   /** Fills one node's history with old entries, because a run is too short to reach HISTORY_ENTRIES_MAX by itself. */
   #overfill(): void {
-    const { world, machines } = this.#cluster;
-    const { id, node } = this.#random.of(machines);
+    const { world, machines } = this.cluster;
+    const { id, node } = this.random.of(machines);
     const recorder = node?.replica.recorder;
     for (let hours = HISTORY_ENTRIES_MAX; hours > 0; hours--)
       recorder?.event({ kind: 'repair-paused', node: id }, recorder.nowMs - hours * HOUR_MS);
@@ -69,8 +56,8 @@ export class HealingHistoryWorkload implements Workload {
    * read, if there is one.
    */
   async #read(): Promise<string | undefined> {
-    const { world } = this.#cluster;
-    const history = await attempt(world, 'history', this.#client.cluster.history({ limit: 100 }));
+    const { world } = this;
+    const history = await attempt(world, 'history', this.client.cluster.history({ limit: 100 }));
     if (history === undefined) return 'the history cannot be read';
     const { incidents, warnings } = history;
     if (incidents.some(({ kind }) => kind !== 'pause')) world.count('incident');
@@ -82,7 +69,7 @@ export class HealingHistoryWorkload implements Workload {
   }
 
   #checkDeliveries(entries: readonly HistoryEntry[]): void {
-    const { world, machines } = this.#cluster;
+    const { world, machines } = this.cluster;
     for (const { id, disk, lostDisks } of machines)
       for (const [kind, source] of SOURCES) {
         const counted = totalOf(entries.filter((entry) => entry.node === id && entry.kind === kind));
@@ -101,7 +88,7 @@ export class HealingHistoryWorkload implements Workload {
     if (entries.length > HISTORY_ENTRIES_MAX) return `${machine.id} keeps ${entries.length} entries`;
     // In a full history each node evicts entries independently, so copies may be missing.
     if (this.#isOverfilled) return undefined;
-    const others = this.#cluster.othersThan(machine).map(entriesOn);
+    const others = this.cluster.othersThan(machine).map(entriesOn);
     const copiesOf = ({ id, revision }: HistoryEntry): number =>
       others.filter((held) => held.some((copy) => copy.id === id && copy.revision >= revision)).length;
     const scarce = entries.find(

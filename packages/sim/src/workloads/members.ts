@@ -1,12 +1,11 @@
 /** An operator who adds, removes and replaces nodes, changes the replication factor, and often aborts a change. */
 
-import type { Client, MembershipOptions } from '@mendlog/client';
+import type { MembershipOptions } from '@mendlog/client';
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
 import type { MembershipRequest } from '@mendlog/node';
 import type { Machine } from '../cluster/machine.ts';
 import type { MemberChanges } from '../scenario.ts';
-import type { Random } from '../world/random.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 /**
  * The errors that a membership command may return, since the operator's view is often outdated and faults interrupt it.
@@ -24,27 +23,21 @@ const EXPECTED: ReadonlySet<ErrorCode> = new Set([
   'WRITE_TIMEOUT',
 ]);
 
-export class MembersWorkload implements Workload {
-  readonly #context: WorkloadContext;
+export class MembersWorkload extends ClientWorkload {
   readonly #changes: MemberChanges;
-  readonly #client: Client;
-  readonly #random: Random;
 
   /** Creates operator `number`. A run has two, which compete, each through a client of its own. */
   constructor(number: number, changes: MemberChanges, context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf(`operator${number}`);
-    this.#context = context;
+    super(context, `operator${number}`);
     this.#changes = changes;
-    this.#client = context.cluster.connect(`operator${number}`);
   }
 
   async step(): Promise<void> {
-    const { cluster } = this.#context;
-    const { scheduler } = cluster.world;
-    const random = this.#random;
+    const { cluster, random } = this;
+    const { scheduler } = this.world;
     await scheduler.sleep(random.below(600));
     if (cluster.membership.move !== undefined) {
-      if (random.chance(0.1)) await this.#attempt('abort', () => this.#client.cluster.abort());
+      if (random.chance(0.1)) await this.#attempt('abort', () => this.client.cluster.abort());
       else if (random.chance(0.3)) await this.#holdUp();
       return;
     }
@@ -77,50 +70,46 @@ export class MembersWorkload implements Workload {
     await this.#change(change, lost);
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   /** Briefly cuts the connections from one member to another, so that requests arrive late, often after their epoch. */
   async #holdUp(): Promise<void> {
-    const { members, network, world } = this.#context.cluster;
-    const restore = network.cut([`${this.#random.of(members).id}=>${this.#random.of(members).id}`]);
-    await world.scheduler.sleep(this.#random.below(1000));
+    const { members, network, world } = this.cluster;
+    const restore = network.cut([`${this.random.of(members).id}=>${this.random.of(members).id}`]);
+    await world.scheduler.sleep(this.random.below(1000));
     restore();
   }
 
   /** Makes a random member propose a competing membership change at about the same time. */
   #compete(change: MembershipRequest): void {
-    const { members } = this.#context.cluster;
-    const { node, process } = this.#random.of(members);
+    const { members } = this.cluster;
+    const { node, process } = this.random.of(members);
     process?.setTimeout(
       () => void node?.service.changeMembership(change).catch(() => {}),
-      this.#random.below(40),
+      this.random.below(40),
     );
   }
 
   /** Runs a membership change. The `lost` node stays down until the change has ended, and then tries to come back. */
   async #change(change: MembershipOptions, lost: Machine | undefined): Promise<void> {
-    const { cluster } = this.#context;
+    const { cluster } = this;
     if (lost !== undefined && cluster.machines.some(({ isHeldDown }) => isHeldDown)) return;
     lost?.holdDown();
-    if (lost !== undefined) await cluster.world.scheduler.sleep(this.#random.below(500));
+    if (lost !== undefined) await cluster.world.scheduler.sleep(this.random.below(500));
     // Pause anti-entropy in some runs, because it would hide any records that the membership change fails to copy.
     const { simulation, healing } = cluster.scenario;
     const pauses =
       simulation === 'records' && healing === 'anti-entropy alone' && this.#changes.factorMin === 1;
     if (pauses) this.#setPaused(true);
-    await this.#attempt('change', () => this.#client.cluster.change({ ...change, gone: lost && [lost.id] }));
+    await this.#attempt('change', () => this.client.cluster.change({ ...change, gone: lost && [lost.id] }));
     if (pauses) this.#setPaused(false);
     await lost?.release();
   }
 
   #setPaused(isPaused: boolean): void {
-    for (const { node } of this.#context.cluster.machines) node?.replica.antiEntropy.setPaused(isPaused);
+    for (const { node } of this.cluster.machines) node?.replica.antiEntropy.setPaused(isPaused);
   }
 
   async #attempt(what: string, perform: () => Promise<unknown>): Promise<void> {
-    const { world } = this.#context.cluster;
+    const { world } = this;
     try {
       await perform();
       world.count(`members ${what} ok`);

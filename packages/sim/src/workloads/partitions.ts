@@ -3,38 +3,32 @@
  * whatever it knows of the partition, the read finds what was acknowledged before, unless the partition was dropped since.
  */
 
-import { type Client, type Partition, textCodec } from '@mendlog/client';
+import { type Partition, textCodec } from '@mendlog/client';
 import { appendUnkeyed } from '@mendlog/client/internal';
 import { decodeFrame, formatVersion } from '@mendlog/core';
 import type { PartitionSettings } from '@mendlog/core/cluster';
 import { recordName } from '../cluster/disk.ts';
 import type { LedgerRecord } from '../invariants/record-ledger.ts';
 import { losesData } from '../scenario.ts';
-import type { Random } from '../world/random.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 /** The size of each client's range of `maxRecords` values, which keeps the settings of different clients distinct. */
 const VALUES_PER_CLIENT = 100_000;
 
-export class PartitionsWorkload implements Workload {
+export class PartitionsWorkload extends ClientWorkload {
   readonly #number: number;
-  readonly #context: WorkloadContext;
-  readonly #client: Client;
   #values = 0;
-  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf(`client${number}`);
+    super(context, `client${number}`);
     this.#number = number;
-    this.#context = context;
-    this.#client = context.cluster.connect(`client${number}`);
   }
 
   async step(): Promise<void> {
-    const { recorder, cluster } = this.#context;
+    const { recorder, cluster } = this;
     const { scenario, world } = cluster;
     const { scheduler } = world;
-    const random = this.#random;
+    const random = this.random;
     await scheduler.sleep(random.unit() * scenario.thinkMsMax);
     const partition = random.of(this.#partitions());
     const replicationFactor = random.chance(0.2)
@@ -47,7 +41,7 @@ export class PartitionsWorkload implements Workload {
       get: () => this.#get(partition),
       scan: () => this.#scan(partition),
       create: change(() =>
-        this.#client.createPartition(partition.name, { replicationFactor, ...this.#settings() }),
+        this.client.createPartition(partition.name, { replicationFactor, ...this.#settings() }),
       ),
       configure: change(() => partition.update(this.#settings())),
       drop: change(() => partition.drop()),
@@ -67,10 +61,6 @@ export class PartitionsWorkload implements Workload {
     return true;
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   /** Returns new, unique settings, with a limit so large that nothing is trimmed. */
   #settings(): PartitionSettings {
     return { retention: { maxRecords: VALUES_PER_CLIENT * this.#number + this.#values++ } };
@@ -78,37 +68,37 @@ export class PartitionsWorkload implements Workload {
 
   /** Writes a record: half the time an append, otherwise a put with a unique key. Resolves to whether it succeeded. */
   async #write(partition: Partition<string>): Promise<boolean> {
-    const { recorder } = this.#context;
+    const { recorder } = this;
     const value = `${this.#number}.${this.#values++}`;
-    const key = this.#random.chance(0.5) ? value : null;
+    const key = this.random.chance(0.5) ? value : null;
     const { outcome } = await recorder.record(
       { client: this.#number, op: key === null ? 'append' : 'put', partition: partition.name, key, value },
       () =>
         key === null
-          ? appendUnkeyed(this.#client, { partition: partition.name, value })
+          ? appendUnkeyed(this.client, { partition: partition.name, value })
           : partition.put(key, value),
     );
     return outcome === 'ok';
   }
 
   async #get(partition: Partition<string>): Promise<void> {
-    const { recorder, monitors } = this.#context;
+    const { recorder, monitors } = this;
     const keyed = monitors.catalog.recordsOf(partition.name).flatMap((record) => {
       const { key } = decodeFrame(record.frame);
       return key === undefined ? [] : { record, key };
     });
     if (keyed.length === 0) return;
-    const { record, key } = this.#random.of(keyed);
+    const { record, key } = this.random.of(keyed);
     const { outcome, result } = await recorder.attempt('get', () => partition.get(key));
     if (outcome === 'ok') this.#expectFound([record], result === undefined ? [] : [result.version]);
   }
 
   async #scan(partition: Partition<string>): Promise<boolean> {
-    const { recorder, monitors } = this.#context;
+    const { recorder, monitors } = this;
     const before = monitors.catalog.recordsOf(partition.name);
     const found: string[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
-      for await (const { version } of partition.scan({ reverse: this.#random.chance(0.5) }))
+      for await (const { version } of partition.scan({ reverse: this.random.chance(0.5) }))
         found.push(version);
     });
     if (outcome === 'ok') this.#expectFound(before, found);
@@ -116,7 +106,7 @@ export class PartitionsWorkload implements Workload {
   }
 
   #expectFound(expected: readonly LedgerRecord[], found: readonly string[]): void {
-    const { monitors, cluster } = this.#context;
+    const { monitors, cluster } = this;
     const missed = expected.find(
       (record) =>
         !found.includes(formatVersion(record.version)) &&
@@ -131,8 +121,6 @@ export class PartitionsWorkload implements Workload {
   }
 
   #partitions(): Partition<string>[] {
-    return this.#context.cluster.scenario.partitions.map((name) =>
-      this.#client.partition(name, { codec: textCodec }),
-    );
+    return this.cluster.scenario.partitions.map((name) => this.client.partition(name, { codec: textCodec }));
   }
 }

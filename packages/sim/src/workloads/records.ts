@@ -1,20 +1,17 @@
 /** Puts, gets, deletes, appends, scans and trims, one at a time or in bursts. */
 
-import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
+import { type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
 import { appendUnkeyed } from '@mendlog/client/internal';
-import { formatVersion, MendlogError } from '@mendlog/core';
+import { formatVersion } from '@mendlog/core';
 import type { ScannedRecord } from '../checkers/scan-judge.ts';
 import type { Operation } from '../history/history-line.ts';
 import { kindOfPartition, losesData } from '../scenario.ts';
-import type { Random } from '../world/random.ts';
 import { type Call, versionOf } from './recorder.ts';
 import { LOG_PARTITION } from './rules.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
-export class RecordsWorkload implements Workload {
+export class RecordsWorkload extends ClientWorkload {
   readonly #number: number;
-  readonly #context: WorkloadContext;
-  readonly #client: Client;
   /**
    * Whether this client mostly reads. It then seldom waits for a write, and so sees states that writing clients miss.
    */
@@ -22,20 +19,17 @@ export class RecordsWorkload implements Workload {
   #values = 0;
   #lastCounter = 1;
   readonly #lastAppends = new Map<string, { readonly call: number; readonly counter: number }>();
-  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf(`client${number}`);
+    super(context, `client${number}`);
     this.#number = number;
-    this.#context = context;
-    this.#client = context.cluster.connect(`client${number}`);
-    this.#isReader = number > 1 && this.#random.chance(0.4);
+    this.#isReader = number > 1 && this.random.chance(0.4);
   }
 
   async step(): Promise<void> {
-    const { world, scenario } = this.#context.cluster;
+    const { world, scenario } = this.cluster;
     const { scheduler } = world;
-    const random = this.#random;
+    const random = this.random;
     await scheduler.sleep(random.unit() * scenario.thinkMsMax);
     await Promise.all(
       Array.from({ length: random.chance(0.15) ? random.between(2, 3) : 1 }, () => this.#operate()),
@@ -43,12 +37,12 @@ export class RecordsWorkload implements Workload {
   }
 
   async write(): Promise<boolean> {
-    const [name = ''] = this.#context.cluster.scenario.partitions;
+    const [name = ''] = this.cluster.scenario.partitions;
     return (await this.#append(this.#partition(name), {})).outcome === 'ok';
   }
 
   async read(): Promise<boolean> {
-    const { partitions, keys } = this.#context.cluster.scenario;
+    const { partitions, keys } = this.cluster.scenario;
     if (this.#number > 1) return true;
     for (const partition of partitions.map((name) => this.#partition(name))) {
       for (const key of keys) if ((await this.#get(partition, key)).outcome !== 'ok') return false;
@@ -57,13 +51,9 @@ export class RecordsWorkload implements Workload {
     return true;
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   #operate(): Promise<unknown> {
-    const { scenario } = this.#context.cluster;
-    const random = this.#random;
+    const { scenario } = this.cluster;
+    const random = this.random;
     const partition = this.#partition(random.of(scenario.partitions));
     const key = random.of(scenario.keys);
     const several = (count: number, one: () => Promise<Operation>): Promise<Operation[]> =>
@@ -82,18 +72,18 @@ export class RecordsWorkload implements Workload {
       bulk: () =>
         several(random.between(1, 3), () =>
           this.#record({ op: 'append', partition: partition.name, key: null }, (value) =>
-            appendUnkeyed(this.#client, { partition: partition.name, value, ...options }),
+            appendUnkeyed(this.client, { partition: partition.name, value, ...options }),
           ),
         ),
       // Spread out, so that several requests are in flight.
       pipelined: () =>
         several(random.between(2, 6), async () => {
-          await this.#context.cluster.world.scheduler.sleep(random.below(100));
+          await this.world.scheduler.sleep(random.below(100));
           return await this.#append(partition, this.#writeOptions(partition));
         }),
       scan: () => this.#scan(partition),
       trim: () =>
-        this.#context.recorder.attempt('change', () =>
+        this.recorder.attempt('change', () =>
           partition.trim(Math.max(1, this.#lastCounter + random.between(-8, 3))),
         ),
     };
@@ -129,7 +119,7 @@ export class RecordsWorkload implements Workload {
     if (append.outcome !== 'ok' || counter === undefined) return append;
     const last = this.#lastAppends.get(name);
     if (last !== undefined && Math.sign(call - last.call) !== Math.sign(counter - last.counter))
-      this.#context.cluster.world.violated(
+      this.world.violated(
         'I10',
         `the calls ${last.call} and ${call} got the counters ${last.counter} and ${counter}`,
         name,
@@ -140,9 +130,9 @@ export class RecordsWorkload implements Workload {
 
   /** Scans a partition and, if it is strict, checks the result. Resolves with whether the scan succeeded. */
   async #scan(partition: Partition<string>): Promise<boolean> {
-    const { recorder, monitors } = this.#context;
+    const { recorder, monitors } = this;
     const { partialPages, unrepairedPages } = monitors;
-    const random = this.#random;
+    const random = this.random;
     const from = random.chance(0.5)
       ? undefined
       : recorder.scans.recent(partition.name, random.between(1, 30));
@@ -158,8 +148,7 @@ export class RecordsWorkload implements Workload {
       for await (const { version, key = null, value } of partition.scan(options)) {
         records.push({ version: versionOf(version), key, value });
         // A slow reader lets keys move between pages.
-        if (records.length === 1 && random.chance(0.3))
-          await this.#context.cluster.world.scheduler.sleep(300);
+        if (records.length === 1 && random.chance(0.3)) await this.world.scheduler.sleep(300);
       }
     });
     const isOnePage = monitors.partialPages === partialPages;
@@ -180,7 +169,7 @@ export class RecordsWorkload implements Workload {
     perform: (value: string) => Promise<{ version: string } | undefined>,
   ): Promise<Operation> {
     const value = call.op === 'put' || call.op === 'append' ? `${this.#number}.${++this.#values}` : null;
-    const operation = await this.#context.recorder.record({ client: this.#number, value, ...call }, () =>
+    const operation = await this.recorder.record({ client: this.#number, value, ...call }, () =>
       perform(value ?? ''),
     );
     if (call.partition.startsWith('trimmed'))
@@ -189,28 +178,23 @@ export class RecordsWorkload implements Workload {
   }
 
   #writeOptions(partition: Partition<string>): WriteOptions {
-    const { world, scenario } = this.#context.cluster;
-    const { scheduler } = world;
-    const random = this.#random;
+    const { scenario } = this.cluster;
+    const random = this.random;
     const isLoose = kindOfPartition(partition.name) === 'loose';
-    const impatient = random.chance(0.05) ? new AbortController() : undefined;
-    if (impatient !== undefined)
-      scheduler.after(random.below(20), () =>
-        impatient.abort(new MendlogError('CONNECTION_LOST', 'the caller has given up')),
-      );
+    const signal = this.impatience(20);
     return {
       consistency: isLoose && scenario.areHintsSafe && random.chance(0.4) ? 'ANY' : this.#level(partition),
       order: isLoose && random.chance(0.5) ? 'causal' : undefined,
-      signal: impatient?.signal,
+      signal,
     };
   }
 
   #level({ name }: Partition<string>): Level | undefined {
-    const { scenario } = this.#context.cluster;
+    const { scenario } = this.cluster;
     // The replication factor changes, so only the levels that any number of replicas can meet are used.
     if (scenario.members !== undefined) {
       const isWeak = kindOfPartition(name) === 'loose' && !losesData(scenario);
-      return this.#random.weighted({
+      return this.random.weighted({
         QUORUM: 6,
         ALL: scenario.members?.prefersAll ? 200 : 1,
         ONE: isWeak ? 6 : 0,
@@ -219,11 +203,11 @@ export class RecordsWorkload implements Workload {
     const all = scenario.node.replicationFactor;
     const majority = Math.floor(all / 2) + 1;
     if (kindOfPartition(name) !== 'loose')
-      return this.#random.chance(0.85)
+      return this.random.chance(0.85)
         ? undefined
-        : this.#random.of(['ALL', { r: majority, w: all }, { r: all, w: majority }] as const);
+        : this.random.of(['ALL', { r: majority, w: all }, { r: all, w: majority }] as const);
     // ONE is left out if disks may be lost, because a write that only one replica has is lost with its disk.
-    return this.#random.of<Level>([
+    return this.random.of<Level>([
       'QUORUM',
       ...(all > 1 ? (['TWO'] as const) : []),
       ...(losesData(scenario) ? [] : (['ONE'] as const)),
@@ -231,6 +215,6 @@ export class RecordsWorkload implements Workload {
   }
 
   #partition(name: string): Partition<string> {
-    return this.#client.partition(name, { codec: textCodec });
+    return this.client.partition(name, { codec: textCodec });
   }
 }

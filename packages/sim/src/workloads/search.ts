@@ -4,13 +4,12 @@
  * counts a key once, even if it is overwritten meanwhile.
  */
 
-import { type Client, type SearchHit, textCodec } from '@mendlog/client';
+import { type SearchHit, textCodec } from '@mendlog/client';
 import { compareVersions, decodeFrame, formatVersion, framePutKey } from '@mendlog/core';
 import { compareClaims, type LedgerRecord } from '../invariants/record-ledger.ts';
 import { kindOfPartition } from '../scenario.ts';
-import type { Random } from '../world/random.ts';
 import { versionOf } from './recorder.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 /** The test queries, each with an equivalent predicate that does not depend on the production matcher. */
 const QUERIES: readonly (readonly [query: string, matches: (value: string) => boolean])[] = [
@@ -28,27 +27,21 @@ interface Search {
   readonly matches: (record: LedgerRecord) => boolean;
 }
 
-export class SearchWorkload implements Workload {
+export class SearchWorkload extends ClientWorkload {
   readonly #number: number;
-  readonly #context: WorkloadContext;
-  readonly #client: Client;
   /** The partitions to search: those that clients write only with majority quorums. */
   readonly #partitions: readonly string[];
   #values = 0;
-  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf(`client${number}`);
+    super(context, `client${number}`);
     this.#number = number;
-    this.#context = context;
-    this.#client = context.cluster.connect(`client${number}`);
     this.#partitions = context.cluster.scenario.partitions.filter((one) => kindOfPartition(one) !== 'loose');
   }
 
   async step(): Promise<void> {
-    const { scheduler } = this.#context.cluster.world;
-    const random = this.#random;
-    await scheduler.sleep(random.below(200));
+    const { world, random } = this;
+    await world.scheduler.sleep(random.below(200));
     const operations = {
       append: () => this.#append(),
       search: () => this.#search(),
@@ -61,13 +54,8 @@ export class SearchWorkload implements Workload {
     return (await this.#search()) && (await this.#query());
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   async #append(): Promise<void> {
-    const { cluster, recorder } = this.#context;
-    const random = this.#random;
+    const { cluster, recorder, random } = this;
     const partition = random.of(this.#partitions);
     // Whole seconds, so that times are often equal.
     const time = Math.floor((cluster.world.trueMs - random.below(BACKFILL_MS)) / 1000) * 1000;
@@ -75,13 +63,13 @@ export class SearchWorkload implements Workload {
     const value = JSON.stringify({ time, level: random.of(['error', 'info']), id });
     await recorder.record(
       { client: this.#number, op: 'append', partition, key: null, value, isRetried: true },
-      () => this.#client.partition(partition, { codec: textCodec }).append(value),
+      () => this.client.partition(partition, { codec: textCodec }).append(value),
     );
   }
 
   #begin(): Search {
-    const { scheduler, trueMs } = this.#context.cluster.world;
-    const random = this.#random;
+    const { scheduler, trueMs } = this.world;
+    const random = this.random;
     const [query, isMatch] = random.of(QUERIES);
     const fromTimeMs = Math.floor(trueMs) - random.below(BACKFILL_MS);
     const window = random.chance(0.5) ? {} : { fromTimeMs, toTimeMs: fromTimeMs + random.below(BACKFILL_MS) };
@@ -96,12 +84,12 @@ export class SearchWorkload implements Workload {
   }
 
   async #search(): Promise<boolean> {
-    const { cluster, recorder, monitors } = this.#context;
+    const { cluster, recorder, monitors } = this;
     const search = this.#begin();
     const hits: SearchHit<string>[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
       const options = { ...search.window, codec: textCodec };
-      for await (const hit of this.#client.search(search.patterns, search.query, options)) hits.push(hit);
+      for await (const hit of this.client.search(search.patterns, search.query, options)) hits.push(hit);
     });
     cluster.world.count(`search ${outcome}`);
     const found = new Set<LedgerRecord | undefined>();
@@ -123,11 +111,11 @@ export class SearchWorkload implements Workload {
    * Runs and checks a `stats` query. It groups by version, to reveal which records the merged partial results counted.
    */
   async #query(): Promise<boolean> {
-    const { cluster, recorder, monitors } = this.#context;
+    const { cluster, recorder, monitors } = this;
     const search = this.#begin();
     const query = `${search.query} | stats by (_partition, _version) count() n`;
     const { outcome, result } = await recorder.attempt('scan', () =>
-      this.#client.query<{ _partition: string; _version: string; n: number }>(
+      this.client.query<{ _partition: string; _version: string; n: number }>(
         search.patterns,
         query,
         search.window,
@@ -161,27 +149,22 @@ export class SearchWorkload implements Workload {
   /** The matches that were acknowledged before the search began, and that nothing has removed since. */
   #owed({ startedMs, matches }: Search): LedgerRecord[] {
     return this.#partitions
-      .flatMap((partition) => this.#context.monitors.ledger.live(partition, this.#trimmedTo(partition)))
+      .flatMap((partition) => this.monitors.ledger.live(partition, this.cluster.trimmedTo(partition)))
       .filter((record) => record.acknowledgedMs < startedMs && matches(record));
   }
 
   /** The puts that were acknowledged before the search began, and whose keys have matched ever since. */
   #owedKeys({ startedMs, matches }: Search): LedgerRecord[] {
     return this.#partitions
-      .flatMap((partition) => this.#context.monitors.ledger.all(partition))
+      .flatMap((partition) => this.monitors.ledger.all(partition))
       .filter(({ acknowledgedMs, frame }) => acknowledgedMs < startedMs && framePutKey(frame))
       .filter((put) => put.rivals.every((rival) => compareClaims(rival, put) < 0 || matches(rival)))
-      .filter(({ partition, version }) => version.counter > this.#trimmedTo(partition));
-  }
-
-  #trimmedTo(partition: string): number {
-    const disks = this.#context.cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
-    return Math.max(...disks.map(({ flushed }) => flushed.trimmedTo(partition)));
+      .filter(({ partition, version }) => version.counter > this.cluster.trimmedTo(partition));
   }
 
   #violated({ query, window }: Search, what: string, partition: string): void {
     const message = `a search for '${query}' in ${JSON.stringify(window)} ${what} ${partition}`;
-    this.#context.cluster.world.violated('I19', message, partition);
+    this.world.violated('I19', message, partition);
   }
 }
 

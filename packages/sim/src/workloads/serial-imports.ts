@@ -40,16 +40,11 @@ export function serialImportWorkloads({ cluster, monitors }: WorkloadContext): W
     if (written !== undefined) acknowledged.push(written.version);
   };
 
-  const scan = async (): Promise<Set<string>> => {
-    const found = new Set<string>();
-    for await (const { version } of partition.scan()) found.add(version);
-    return found;
-  };
-
   const read = async (): Promise<boolean> => {
-    const found = await attempt(world, 'scan of an import', scan());
+    const scanning = Array.fromAsync(partition.scan(), ({ version }) => version);
+    const found = await attempt(world, 'scan of an import', scanning);
     if (found === undefined) return false;
-    for (const version of acknowledged.filter((one) => !found.has(one)))
+    for (const version of acknowledged.filter((one) => !found.includes(one)))
       world.violated('I35', `a scan misses ${version}`, PARTITION);
     const stored = monitors.ledger.all(PARTITION).map(({ version }) => version);
     const first = Math.min(...stored.flatMap((one) => (one.origin === ORIGIN ? [] : one.counter)));

@@ -1,13 +1,9 @@
-/** Clients that race conditional and plain writes in serial partitions, and an operator who removes records beside them. */
-import type { Client } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
 import type { SerialRequest, SerialWrite } from '../invariants/serial-call.ts';
 import { kindOfPartition } from '../scenario.ts';
-import type { Random } from '../world/random.ts';
 import { erasureWorkloads } from './erasure.ts';
 import { SerialClient } from './serial-client.ts';
 import { serialImportWorkloads } from './serial-imports.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type Workload, type WorkloadContext } from './workload.ts';
 
 interface SharedState {
   /** The requests with an idempotency key that may have been stored, by partition. Any client repeats them. */
@@ -38,29 +34,23 @@ function isTrimmed(partition: string): boolean {
   return kindOfPartition(partition) === 'trimmed';
 }
 
-class SerialWorkload implements Workload {
+class SerialWorkload extends ClientWorkload {
   readonly #number: number;
-  readonly #context: WorkloadContext;
   readonly #shared: SharedState;
-  readonly #client: Client;
   readonly #partitions: readonly SerialClient[];
-  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext, shared: SharedState) {
-    const { cluster } = context;
+    super(context, `client${number}`);
     this.#number = number;
-    this.#context = context;
     this.#shared = shared;
-    this.#random = cluster.world.randomOf(`client${number}`);
-    this.#client = cluster.connect(`client${number}`);
-    this.#partitions = cluster.scenario.partitions.map(
-      (name) => new SerialClient(number, { client: this.#client, name }, context),
+    this.#partitions = this.cluster.scenario.partitions.map(
+      (name) => new SerialClient(number, { client: this.client, name }, context),
     );
   }
 
   async step(): Promise<void> {
-    const { world, scenario } = this.#context.cluster;
-    const random = this.#random;
+    const { world, scenario } = this.cluster;
+    const random = this.random;
     // A long pause of all clients lets the owner clean up its register.
     const isQuiet = world.seed % 4 === 0 && Math.floor(world.scheduler.nowMs / 500) % 6 === 2;
     await world.scheduler.sleep(isQuiet ? 1700 : random.unit() * scenario.thinkMsMax);
@@ -78,19 +68,15 @@ class SerialWorkload implements Workload {
   async read(): Promise<boolean> {
     if (this.#number > 1) return true;
     for (const client of this.#partitions) {
-      for (const key of this.#context.cluster.scenario.keys) if (!(await client.get(key))) return false;
+      for (const key of this.cluster.scenario.keys) if (!(await client.get(key))) return false;
       if (!(await client.scan())) return false;
     }
     return true;
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   #operate(): Promise<unknown> {
-    const { scenario } = this.#context.cluster;
-    const random = this.#random;
+    const { scenario } = this.cluster;
+    const random = this.random;
     const client = random.of(this.#partitions);
     const key = random.of(scenario.keys);
     const { name } = client.partition;
@@ -132,7 +118,7 @@ class SerialWorkload implements Workload {
   }
 
   #keyWrite(client: SerialClient, key: string, conditionRate: number): SerialWrite {
-    const random = this.#random;
+    const random = this.random;
     const seen = random.chance(0.15) ? null : (client.versions.get(key) ?? null);
     return {
       key,
@@ -146,18 +132,12 @@ class SerialWorkload implements Workload {
     if (request.idempotencyKey !== undefined && (outcome === 'ok' || outcome === 'unknown'))
       this.#shared.keyed.get(client.partition.name)?.push(request);
     // Back off, or calls that fail immediately would make up most of a run.
-    if (outcome === 'fail')
-      await this.#context.cluster.world.scheduler.sleep(this.#random.below(BACKOFF_MS_MAX));
+    if (outcome === 'fail') await this.world.scheduler.sleep(this.random.below(BACKOFF_MS_MAX));
   }
 
   #how(): { consistency: 'QUORUM' | 'ONE' | 'ALL'; signal: AbortSignal | undefined } {
-    const random = this.#random;
-    const impatient = random.chance(0.05) ? new AbortController() : undefined;
-    if (impatient !== undefined)
-      this.#context.cluster.world.scheduler.after(random.below(60), () =>
-        impatient.abort(new MendlogError('CONNECTION_LOST', 'the caller has given up')),
-      );
-    return { consistency: random.weighted({ QUORUM: 12, ONE: 1, ALL: 1 }), signal: impatient?.signal };
+    const signal = this.impatience(60);
+    return { consistency: this.random.weighted({ QUORUM: 12, ONE: 1, ALL: 1 }), signal };
   }
 }
 

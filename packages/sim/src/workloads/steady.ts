@@ -3,14 +3,13 @@
  * a stall does not lower the load.
  */
 
-import { type Client, type Partition, textCodec } from '@mendlog/client';
+import { type Partition, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import type { TimedCall } from '../checkers/progress.ts';
 import type { ScannedRecord } from '../checkers/scan-judge.ts';
 import { connectionsFrom } from '../faults/fault.ts';
-import type { Random } from '../world/random.ts';
 import { versionOf } from './recorder.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 interface SteadyOptions {
   /** The share of the calls that each partition gets. */
@@ -19,17 +18,13 @@ interface SteadyOptions {
   readonly through: string | undefined;
 }
 
-export class SteadyWorkload implements Workload {
+export class SteadyWorkload extends ClientWorkload {
   readonly name: string;
   readonly calls: TimedCall[] = [];
   readonly #number: number;
-  readonly #context: WorkloadContext;
-  readonly #client: Client;
   readonly #weights: SteadyOptions['weights'];
-  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext, { weights, through }: SteadyOptions) {
-    this.#random = context.cluster.world.randomOf(`client${number}`);
     const { cluster } = context;
     const host = `client${number}`;
     if (through !== undefined)
@@ -39,17 +34,16 @@ export class SteadyWorkload implements Workload {
           cluster.scenario.nodeIds.filter((id) => id !== through),
         ),
       );
+    super(context, host);
     this.name = `${host} (${through === undefined ? 'all nodes' : `only ${through}`})`;
     this.#number = number;
-    this.#context = context;
-    this.#client = cluster.connect(host);
     this.#weights = weights;
   }
 
   async step(): Promise<void> {
-    const { world, scenario } = this.#context.cluster;
-    void this.#call(this.#random.weighted({ append: 45, put: 20, get: 20, scan: 15 }));
-    await world.scheduler.sleep(this.#random.unit() * scenario.thinkMsMax);
+    const { world, scenario } = this.cluster;
+    void this.#call(this.random.weighted({ append: 45, put: 20, get: 20, scan: 15 }));
+    await world.scheduler.sleep(this.random.unit() * scenario.thinkMsMax);
   }
 
   /**
@@ -63,16 +57,12 @@ export class SteadyWorkload implements Workload {
     return (await this.#call('get')) && (await this.#call('scan'));
   }
 
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
   /** Makes one call and records its timing. Resolves with whether it succeeded. */
   async #call(op: TimedCall['op']): Promise<boolean> {
-    const { cluster, recorder } = this.#context;
+    const { cluster, recorder } = this;
     const { scheduler } = cluster.world;
-    const random = this.#random;
-    const partition = this.#client.partition(random.weighted(this.#weights), { codec: textCodec });
+    const random = this.random;
+    const partition = this.client.partition(random.weighted(this.#weights), { codec: textCodec });
     const key = random.of(cluster.scenario.keys);
     const value = `${this.#number}.${this.calls.length}`;
     const isWrite = op === 'append' || op === 'put';
@@ -129,15 +119,15 @@ export class SteadyWorkload implements Workload {
       call.error = `${code}: ${message}`;
       throw thrown;
     } finally {
-      call.endMs = this.#context.cluster.world.scheduler.nowMs;
+      call.endMs = this.world.scheduler.nowMs;
     }
   }
 
   /** Scans and checks only the latest records, so that scans cost the same throughout a run and fit a slow link. */
   async #scan(partition: Partition<string>): Promise<void> {
-    const { recorder, monitors } = this.#context;
+    const { recorder, monitors } = this;
     const { partialPages } = monitors;
-    const from = recorder.scans.recent(partition.name, this.#random.between(1, 8));
+    const from = recorder.scans.recent(partition.name, this.random.between(1, 8));
     const start = recorder.scans.begin(partition.name, from);
     const records: ScannedRecord[] = [];
     for await (const { version, key = null, value } of partition.scan({

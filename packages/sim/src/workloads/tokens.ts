@@ -13,8 +13,7 @@ import type { Disk } from '../cluster/disk.ts';
 import type { Machine } from '../cluster/machine.ts';
 import { isolate } from '../faults/fault.ts';
 import type { SimProcess } from '../world/process.ts';
-import type { Random } from '../world/random.ts';
-import type { Workload, WorkloadContext } from './workload.ts';
+import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 interface Holder {
   readonly id: string;
@@ -35,25 +34,19 @@ const HOLDERS_MAX = 2;
 const PROBE_MS_MAX = 300;
 const OUTAGE_MS = 5000;
 
-export class TokensWorkload implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #operator: Client;
+export class TokensWorkload extends ClientWorkload {
   readonly #holders: Holder[] = [];
   /** When the faults end. */
   readonly #endMs: number;
-  readonly #random: Random;
 
   constructor(context: WorkloadContext) {
-    this.#random = context.cluster.world.randomOf('tokens');
-    this.#context = context;
-    this.#operator = context.cluster.connect('admin');
+    super(context, 'admin', 'tokens');
     this.#endMs = context.cluster.world.scheduler.nowMs + context.cluster.scenario.durationMs;
   }
 
   async step(): Promise<void> {
-    const { scheduler } = this.#context.cluster.world;
-    const random = this.#random;
-    await scheduler.sleep(random.below(1500));
+    const { world, random } = this;
+    await world.scheduler.sleep(random.below(1500));
     const holder = this.#holders.find(({ isRevoked }) => isRevoked !== true);
     if (holder !== undefined && random.chance(0.6)) await this.#revoke(holder);
     else if (this.#holders.length < HOLDERS_MAX) await this.#create(this.#endMs);
@@ -64,9 +57,8 @@ export class TokensWorkload implements Workload {
    * long enough.
    */
   async epilogue(): Promise<void> {
-    const { cluster } = this.#context;
-    const { scheduler } = cluster.world;
-    const random = this.#random;
+    const { cluster, random } = this;
+    const { scheduler } = this.world;
     const endMs = scheduler.nowMs + OUTAGE_MS;
     const holder = await this.#create(endMs);
     if (holder === undefined) return;
@@ -82,7 +74,7 @@ export class TokensWorkload implements Workload {
   }
 
   async read(): Promise<boolean> {
-    const { members, scenario } = this.#context.cluster;
+    const { members, scenario } = this.cluster;
     for (const holder of this.#holders.filter(({ isRevoked }) => isRevoked !== undefined)) {
       if (!members.every(({ disk }) => isStored(disk, holder))) return false;
       const code = await holder.client
@@ -97,9 +89,9 @@ export class TokensWorkload implements Workload {
     return true;
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await Promise.all(
-      [this.#operator, ...this.#holders.map(({ client }) => client)].map((client) => client.close()),
+      [this.client, ...this.#holders.map(({ client }) => client)].map((client) => client.close()),
     );
   }
 
@@ -107,9 +99,9 @@ export class TokensWorkload implements Workload {
    * Creates a token, and keeps calling every node with it until `endMs`. Resolves to undefined if the creation fails.
    */
   async #create(endMs: number): Promise<Holder | undefined> {
-    const { cluster, recorder } = this.#context;
+    const { cluster, recorder } = this;
     const { result } = await recorder.attempt('change', () =>
-      this.#operator.createToken('reader', { read: ['*'] }),
+      this.client.createToken('reader', { read: ['*'] }),
     );
     if (result === undefined) return undefined;
     const { id, token } = result;
@@ -126,10 +118,10 @@ export class TokensWorkload implements Workload {
   }
 
   async #revoke(holder: Holder): Promise<void> {
-    const { cluster, recorder } = this.#context;
+    const { cluster, recorder } = this;
     const { world, machines } = cluster;
     holder.isRevoked = undefined;
-    const { result } = await recorder.attempt('change', () => this.#operator.revokeToken(holder.id));
+    const { result } = await recorder.attempt('change', () => this.client.revokeToken(holder.id));
     if (result === undefined) return;
     holder.isRevoked = true;
     const unconfirmed = machines.filter(
@@ -145,10 +137,10 @@ export class TokensWorkload implements Workload {
   }
 
   async #probe(machine: Machine, holder: Holder, endMs: number): Promise<void> {
-    const { cluster } = this.#context;
+    const { cluster } = this;
     const { world, scenario } = cluster;
     const { scheduler } = world;
-    const random = this.#random;
+    const random = this.random;
     const leaseMs = scenario.node.tokenLeaseMs || Number.POSITIVE_INFINITY;
     const connection = cluster.connectTo(machine, holder.token);
     const violated = (what: string) => world.violated('I18', `${machine.id} ${what}`, holder.id);
@@ -176,7 +168,7 @@ export class TokensWorkload implements Workload {
   }
 
   #expectMajority(holder: Holder): void {
-    const { machines, scenario, world } = this.#context.cluster;
+    const { machines, scenario, world } = this.cluster;
     const stored = machines.filter(({ disk, lostDisks }) =>
       [disk, ...lostDisks].some((one) => isStored(one, holder)),
     );

@@ -19,13 +19,10 @@ export function wholeWritesWorkload(
   const batches: { readonly own: string[]; readonly retained: string[] }[] = [];
   let [stop, highest] = [new AbortController(), 0];
   let client: Client | undefined;
-  const retained = (): string[] => {
-    const disks = cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
-    const trims = disks.map(({ flushed, contents }) =>
-      Math.max(flushed.trimmedTo(partition), contents.catalog.get(partition)?.floor ?? 0),
-    );
-    return monitors.ledger.live(partition, Math.max(...trims)).map(({ version }) => formatVersion(version));
-  };
+  const retained = (): string[] =>
+    monitors.ledger
+      .live(partition, cluster.removedTo(partition))
+      .map(({ version }) => formatVersion(version));
 
   const handle = async (records: ConsumedRecord<string>[]): Promise<void> => {
     const own = records.map(({ version }) => version);

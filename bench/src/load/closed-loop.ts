@@ -51,7 +51,10 @@ export class ClosedLoop extends Loop {
   }
 }
 
-/** Repeats each call in a loop of its own, and rejects if one fails. The rate includes the time that the last calls take to end. */
+/**
+ * Repeats each call in a loop of its own, and rejects if one fails. The rate includes the time that the last calls take
+ * to end.
+ */
 export async function repeat(
   run: Run,
   calls: readonly Call[],

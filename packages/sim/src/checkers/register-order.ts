@@ -22,7 +22,7 @@
  * on small histories and with Lowe's search on longer ones.
  */
 import { type Interval, type Unit, unitsOf } from './register-units.ts';
-import { Deletes, UnitsByEnd, UnitsByStart } from './unit-queues.ts';
+import { Deletes, UnitQueue } from './unit-queues.ts';
 
 export interface RegisterOrder {
   readonly linearizable: boolean;
@@ -35,13 +35,10 @@ export function orderRegister(intervals: readonly Interval[]): RegisterOrder {
   const { puts, deletes, absences, impossible } = unitsOf(intervals);
   if (impossible.length > 0) return { linearizable: false, order: [] };
   const taken = new Set<Unit>();
-  const endless = ({ end }: Unit) => end === Number.POSITIVE_INFINITY;
-  const left = new UnitsByEnd(
-    [...puts, ...deletes, ...absences].filter((unit) => !endless(unit)),
-    taken,
-  );
-  const putQueue = new UnitsByStart(puts, taken);
-  const absenceQueue = new UnitsByStart(absences, taken);
+  const ended = [...puts, ...deletes, ...absences].filter(({ end }) => end !== Number.POSITIVE_INFINITY);
+  const left = new UnitQueue(ended, 'end', taken);
+  const putQueue = new UnitQueue(puts, 'start', taken);
+  const absenceQueue = new UnitQueue(absences, 'start', taken);
   const deleteQueue = new Deletes(deletes);
   const order: Interval[] = [];
   let absent = true;

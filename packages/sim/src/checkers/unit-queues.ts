@@ -4,17 +4,17 @@
  */
 import type { Unit } from './register-units.ts';
 
-export class UnitsByEnd {
+/** The remaining units, in the order of their start or end. */
+export class UnitQueue {
   readonly #units: readonly Unit[];
   readonly #taken: ReadonlySet<Unit>;
   #next = 0;
 
-  constructor(units: readonly Unit[], taken: ReadonlySet<Unit>) {
-    this.#units = [...units].sort((a, b) => a.end - b.end);
+  constructor(units: readonly Unit[], by: 'start' | 'end', taken: ReadonlySet<Unit>) {
+    this.#units = units.toSorted((a, b) => a[by] - b[by]);
     this.#taken = taken;
   }
 
-  /** Returns the remaining unit that ends first. */
   first(): Unit | undefined {
     this.#next = this.#untakenFrom(this.#next);
     return this.#units[this.#next];
@@ -25,32 +25,17 @@ export class UnitsByEnd {
     return this.#units[this.#untakenFrom(this.#next + 1)]?.end ?? Number.POSITIVE_INFINITY;
   }
 
+  /** Returns the first unit if it starts at or before `bound`. */
+  enabled(bound: number): Unit | undefined {
+    const unit = this.first();
+    return unit !== undefined && unit.start <= bound ? unit : undefined;
+  }
+
   #untakenFrom(index: number): number {
     let at = index;
     for (let unit = this.#units[at]; unit !== undefined && this.#taken.has(unit); unit = this.#units[at])
       at += 1;
     return at;
-  }
-}
-
-export class UnitsByStart {
-  readonly #units: readonly Unit[];
-  readonly #taken: ReadonlySet<Unit>;
-  #next = 0;
-
-  constructor(units: readonly Unit[], taken: ReadonlySet<Unit>) {
-    this.#units = [...units].sort((a, b) => a.start - b.start);
-    this.#taken = taken;
-  }
-
-  /** Returns a remaining unit that starts at or before `bound`. */
-  enabled(bound: number): Unit | undefined {
-    let unit = this.#units[this.#next];
-    while (unit !== undefined && this.#taken.has(unit)) {
-      this.#next += 1;
-      unit = this.#units[this.#next];
-    }
-    return unit !== undefined && unit.start <= bound ? unit : undefined;
   }
 }
 

@@ -77,10 +77,7 @@ export class DegradedRun {
         this.#expect('healed during the fault', healingMsMax, () => this.#unhealed(machine, fromMs)),
     ]);
     if (healingMsMax !== undefined && LONG_WAIT in cluster.world.counts)
-      this.#findings.push({
-        atMs: scheduler.nowMs,
-        text: 'healing has filled a socket, so that control messages had to wait',
-      });
+      this.#found('healing has filled a socket, so that control messages had to wait');
     end();
     trace.note('fault', `ends: ${title}`);
     const fault = { fromMs, toMs: scheduler.nowMs };
@@ -97,11 +94,11 @@ export class DegradedRun {
     while (problem() !== undefined && scheduler.nowMs < deadlineMs) await scheduler.sleep(POLL_MS);
     const found = problem();
     if (found === undefined) world.count(what);
-    else
-      this.#findings.push({
-        atMs: scheduler.nowMs,
-        text: `the victim has not ${what} after ${ms(timeoutMs)}: ${found}`,
-      });
+    else this.#found(`the victim has not ${what} after ${ms(timeoutMs)}: ${found}`);
+  }
+
+  #found(text: string, atMs = this.#context.cluster.world.scheduler.nowMs): void {
+    this.#findings.push({ atMs, text });
   }
 
   #unhealed({ disk, isRunning }: Machine, faultMs: number): string | undefined {
@@ -147,10 +144,7 @@ export class DegradedRun {
     return () => {
       for (const machine of machines) machine.onLog = undefined;
       for (const { atMs, text } of alarms.slice(0, 1))
-        this.#findings.push({
-          atMs,
-          text: `${alarms.length} false "peer is down", the first by ${text} at ${ms(atMs)}`,
-        });
+        this.#found(`${alarms.length} false "peer is down", the first by ${text} at ${ms(atMs)}`, atMs);
     };
   }
 

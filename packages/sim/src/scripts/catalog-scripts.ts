@@ -19,11 +19,7 @@ const [FIRST, SECOND] = [1001, 1002];
 export const CATALOG_SCRIPTS: Scripts = {
   async 'a catalog entry that only a minority has accepted is not committed'(world) {
     const s = await startWithPartition(world, 'abcde');
-    const end = s.refuseIf(
-      'cde',
-      ['peer.mergeCatalog'],
-      ({ promise }: CatalogRequest) => promise === undefined,
-    );
+    const end = s.refuseIf('cde', ['peer.mergeCatalog'], isAfterPromises);
     await configure(s, 'a', FIRST);
     end();
     await configureWithout(s, 'ab', 'c', SECOND);
@@ -139,6 +135,10 @@ function createOnThree(s: ScriptedCluster, id: string): Promise<boolean> {
 
 async function succeeds(s: ScriptedCluster, change: () => Promise<unknown>): Promise<boolean> {
   return (await s.recorder.attempt('change', change)).outcome === 'ok';
+}
+
+function isAfterPromises({ promise }: CatalogRequest): boolean {
+  return promise === undefined;
 }
 
 function isAnnouncement({ promise, accept }: CatalogRequest): boolean {

@@ -34,7 +34,8 @@ export class Recorder {
 
   /** Performs a call and adds it, with its timing and outcome, to the history. Never rejects. */
   async record(call: Call, perform: () => Promise<Result>): Promise<Operation> {
-    const { client, op, partition, key, value, isRetried = false } = call;
+    const { isRetried = false, ...made } = call;
+    const { client, op, partition, key, value } = made;
     const kind = kindOfPartition(partition);
     const isJudged = op !== 'get' && kind === 'strict';
     const start = this.instantNs();
@@ -50,17 +51,7 @@ export class Recorder {
     if (isJudged && version !== null) this.scans.acknowledge(partition, { key, value, version });
     else if (isJudged) this.scans.end(partition, { key, value }, outcome === 'fail' ? 'fail' : 'unknown');
     const found = op === 'get' ? (result?.value ?? null) : value;
-    const operation = {
-      client,
-      op,
-      partition,
-      key,
-      value: found,
-      version,
-      start,
-      end: this.instantNs(),
-      outcome,
-    };
+    const operation = { ...made, value: found, version, start, end: this.instantNs(), outcome };
     this.histories[kind].add(operation);
     return operation;
   }

@@ -201,23 +201,11 @@ export class SerialClient {
 
   #end(request: SerialRequest, beginning: Beginning, ending: Ending): SerialCall {
     const { recorder, cluster } = this.#context;
-    const { writes, ifHead, idempotencyKey, isModify } = request;
     const { conflict, outcome, versions, head } = ending;
-    const { start } = beginning;
-    const call = {
-      writes,
-      ifHead,
-      idempotencyKey,
-      isModify,
-      outcome,
-      versions,
-      head,
-      start,
-      end: recorder.instantNs(),
-    };
+    const call = { ...request, outcome, versions, head, start: beginning.start, end: recorder.instantNs() };
     if (cluster.world.trace.isOn) this.#note(request, JSON.stringify(ending));
     cluster.world.count(`${kindOf(request)} ${outcome}`);
-    const write = writes[Number(conflict?.index)];
+    const write = request.writes[Number(conflict?.index)];
     if (write?.key) {
       const version = (conflict?.version ?? null) as string | null;
       const value = this.#monitor.conflicted(write, version);

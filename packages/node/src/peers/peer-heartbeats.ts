@@ -33,13 +33,22 @@ import { PEER_LANES } from '../protocol/call-routing.ts';
 import type { CallsOf } from '../protocol/handler-types.ts';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.ts';
 import type { PeerCallTable, peer as peerProcedures } from '../protocol/peer-procedures.ts';
+import { SERVER_DEFAULTS } from '../settings/server-settings.ts';
 import { Fitness } from './disk-and-link-health.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import { callsInEpoch } from './epoch-calls.ts';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.ts';
 import { EraserSupport } from './eraser-support.ts';
-import { FailureDetector, type FailureTimeouts, failureTimeouts } from './failure-detector.ts';
 import { MembershipView } from './membership-view.ts';
+
+interface FailureTimeouts {
+  /** The interval between heartbeats. */
+  readonly heartbeatMs: number;
+  /** The silence after which calls move to other nodes. */
+  readonly suspectAfterMs: number;
+  /** The silence after which a peer is down. */
+  readonly deadAfterMs: number;
+}
 
 export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly self: string;
@@ -101,9 +110,9 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   readonly id: string;
   readonly connection: Connection<Calls>;
   /** The peer's calls in the current epoch. */
-  bound: PeerConnection<Calls> | undefined;
+  bound?: PeerConnection<Calls> | undefined;
   /** The epoch that the peer last reported on this connection. */
-  epoch: number | undefined;
+  epoch?: number | undefined;
   /** Whether to send another heartbeat as soon as the one in flight has ended. */
   isDue: boolean;
   /** How often the peer has advertised its usual address while it was unreachable at the configured one. */
@@ -113,7 +122,11 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** Resolves when the first connection attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
   readonly endFirstAttempt: () => void;
-  readonly detector: FailureDetector;
+  /**
+   * The heartbeat intervals since the peer's last sign of life. Silence is not counted in time: after this process was
+   * paused, only one interval ends before the responses that arrived in the meantime are read.
+   */
+  silentIntervals: number;
   beating: boolean;
   /** The connection's count of arrivals at the last heartbeat interval. `hasTraffic` says whether it had grown. */
   arrivals: number;
@@ -126,7 +139,7 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** Whether the peer has been alive on the open socket, and has not been refused since. */
   isAdmitted: boolean;
   /** The error with which the peer or this node rejects the other. */
-  refusal: MendlogError | undefined;
+  refusal?: MendlogError | undefined;
   /** Why the peer gave up its last start, if it has not been alive since. */
   failedStart?: string | undefined;
   /** The last warning logged about the peer, to avoid repeating it with every heartbeat. */
@@ -159,7 +172,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   constructor(options: PeersOptions) {
     this.self = options.self;
     this.#options = options;
-    this.#timeouts = failureTimeouts(options);
+    const { heartbeatMs = 250, suspectAfterMs = SERVER_DEFAULTS.suspectAfterMs } = options;
+    const { deadAfterMs = SERVER_DEFAULTS.deadAfterMs } = options;
+    this.#timeouts = { heartbeatMs, suspectAfterMs, deadAfterMs };
     this.fitness = new Fitness({
       ...options,
       ...this.#timeouts,
@@ -443,33 +458,31 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         },
         this.#options,
       ),
-      bound: undefined,
-      epoch: undefined,
       isDue: false,
       strayBeats: 0,
       foreignBeats: 0,
-      detector: new FailureDetector(this.#timeouts),
+      silentIntervals: 0,
       beating: false,
       arrivals: 0,
       hasTraffic: false,
       hasCalled: false,
       alive: false,
       isAdmitted: false,
-      refusal: undefined,
       lastWarning: '',
     };
     return peer;
   }
 
   #tick(): void {
+    const { heartbeatMs, deadAfterMs } = this.#timeouts;
     if (this.#announced) this.#ticksSinceAnnounced++;
     for (const peer of this.#peers.values()) {
       peer.hasTraffic = peer.connection.arrivals > peer.arrivals;
       peer.arrivals = peer.connection.arrivals;
       if (!peer.connection.isOpen) continue;
-      if (peer.beating && peer.hasTraffic) peer.detector.responded();
-      peer.detector.intervalEnded();
-      if (peer.alive && peer.detector.hasFailed) {
+      if (peer.beating && peer.hasTraffic) peer.silentIntervals = 0;
+      peer.silentIntervals++;
+      if (peer.alive && peer.silentIntervals * heartbeatMs > deadAfterMs) {
         this.#setAlive(peer, false);
         peer.connection.reset();
       } else {
@@ -515,7 +528,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       this.erasers.record(heartbeat);
       peer.isUpgraded = !runsPreviousRelease(heartbeat);
       this.fitness.reported(peer, heartbeat, sentMs);
-      peer.detector.responded();
+      peer.silentIntervals = 0;
       this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
       for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
     } catch (error) {

@@ -7,7 +7,7 @@
  * (catalog-sync.ts). The stores keep their trim watermarks.
  */
 
-import { toMendlogError } from '@mendlog/core';
+import { equalBytes, toMendlogError } from '@mendlog/core';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
@@ -29,61 +29,49 @@ export interface CatalogCleanerOptions extends CommonParts<'incarnation' | 'runt
   readonly beforeForgetting: (partitions: readonly string[]) => Promise<void>;
 }
 
-export class CatalogCleaner {
-  readonly #options: CatalogCleanerOptions;
-  readonly #task: Task;
+export function startCatalogCleaner(options: CatalogCleanerOptions): Task {
+  const { runtime, log } = options;
+  return tasksOf(runtime).every('catalog-cleanup', INTERVAL_MS, async () => {
+    try {
+      await runPass(options);
+    } catch (thrown) {
+      const { message } = toMendlogError(thrown);
+      reportUnlessCoded(runtime, 'catalog-cleanup', thrown);
+      log.info('catalog cleanup of dropped partitions postponed', { error: message });
+    }
+  });
+}
 
-  constructor(options: CatalogCleanerOptions) {
-    this.#options = options;
-    this.#task = tasksOf(options.runtime).every('catalog-cleanup', INTERVAL_MS, async () => {
-      try {
-        await this.#runPass();
-      } catch (thrown) {
-        const { message } = toMendlogError(thrown);
-        reportUnlessCoded(options.runtime, 'catalog-cleanup', thrown);
-        options.log.info('catalog cleanup of dropped partitions postponed', { error: message });
-      }
-    });
-  }
+async function runPass(options: CatalogCleanerOptions): Promise<void> {
+  const { catalog, incarnation, peers, beforeForgetting } = options;
+  const { epoch, move } = peers.view.current;
+  if (move !== undefined) return;
+  const isFirst = peers.nodeIds.every((nodeId) => peers.self <= nodeId);
+  if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
+  const dropped = catalog.dropped().length;
+  if (dropped < DROPPED_MIN || dropped < DROPPED_SHARE_MIN * catalog.size) return;
+  // Sealing forces the changes in flight to restart, so first check that there are none. Counter 0 seals nothing.
+  if (!(await areEqualSealedTo(options, 0))) return;
+  peers.view.expect(epoch);
+  const { counter } = catalog.nextVersion(incarnation);
+  if (!(await areEqualSealedTo(options, counter))) return;
+  await beforeForgetting(catalog.dropped(counter));
+  await catalog.forgetDropped(counter);
+}
 
-  async close(): Promise<void> {
-    await this.#task.close();
-  }
-
-  async #runPass(): Promise<void> {
-    const { catalog, incarnation, peers } = this.#options;
-    const { epoch, move } = peers.view.current;
-    if (move !== undefined) return;
-    const isFirst = peers.nodeIds.every((nodeId) => peers.self <= nodeId);
-    if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
-    const dropped = catalog.dropped().length;
-    if (dropped < DROPPED_MIN || dropped < DROPPED_SHARE_MIN * catalog.size) return;
-    // Sealing forces the changes in flight to restart, so first check that there are none. Counter 0 seals nothing.
-    if (!(await this.#areEqualSealedTo(0))) return;
-    peers.view.expect(epoch);
-    const { counter } = catalog.nextVersion(incarnation);
-    if (!(await this.#areEqualSealedTo(counter))) return;
-    await this.#options.beforeForgetting(catalog.dropped(counter));
-    await catalog.forgetDropped(counter);
-  }
-
-  /**
-   * Makes all nodes reject proposals up to `counter`. Returns whether they have the same entries and no change in
-   * flight.
-   */
-  async #areEqualSealedTo(counter: number): Promise<boolean> {
-    const { catalog, peers } = this.#options;
-    const request = { entries: [], seal: counter };
-    const responses = await Promise.all(
-      peers.nodeIds.map((nodeId) =>
-        nodeId === peers.self
-          ? catalog.answer(request)
-          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(request),
-      ),
-    );
-    const { digest } = catalog;
-    return responses.every(
-      ({ sealed }) => sealed?.isSettled === true && Buffer.compare(sealed.digest, digest) === 0,
-    );
-  }
+/** Makes all nodes reject proposals up to `counter`. Returns whether they have the same entries and no change in flight. */
+async function areEqualSealedTo(
+  { catalog, peers }: CatalogCleanerOptions,
+  counter: number,
+): Promise<boolean> {
+  const request = { entries: [], seal: counter };
+  const responses = await Promise.all(
+    peers.nodeIds.map((nodeId) =>
+      nodeId === peers.self
+        ? catalog.answer(request)
+        : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(request),
+    ),
+  );
+  const { digest } = catalog;
+  return responses.every(({ sealed }) => sealed?.isSettled === true && equalBytes(sealed.digest, digest));
 }

@@ -23,42 +23,27 @@ export interface CatalogSettlerOptions extends CommonParts<'runtime' | 'log'> {
   readonly peers: Pick<Peers, 'self' | 'voters' | 'isAlive'>;
 }
 
-export class CatalogSettler {
-  readonly #options: CatalogSettlerOptions;
-  readonly #task: Task;
-  /**
-   * Partitions reported since the last pass as disputed: their entry, from an earlier release, contradicts the local
-   * records.
-   */
-  readonly #disputed = new Set<string>();
+export function startCatalogSettler({ runtime, log, catalog, changes, peers }: CatalogSettlerOptions): Task {
+  /** Partitions reported since the last pass: their entry, from an earlier release, contradicts the local records. */
+  const reported = new Set<string>();
   /** The number of consecutive passes in which each partition's entry was undecided or disputed. */
-  readonly #waited = new Map<string, number>();
+  const passes = new Map<string, number>();
+  // Until a dispute is settled, each catalog sync reports it again.
+  catalog.onLearned(({ disputed }) => {
+    for (const partition of disputed) reported.add(partition);
+  });
 
-  constructor(options: CatalogSettlerOptions) {
-    this.#options = options;
-    // Until a dispute is settled, each catalog sync reports it again.
-    options.catalog.onLearned(({ disputed }) => {
-      for (const partition of disputed) this.#disputed.add(partition);
-    });
-    this.#task = tasksOf(options.runtime).every('catalog-settling', INTERVAL_MS, () => this.#runPass());
-  }
-
-  async close(): Promise<void> {
-    await this.#task.close();
-  }
-
-  async #runPass(): Promise<void> {
-    const { catalog, changes, log, peers } = this.#options;
-    const disputed = new Set(this.#disputed);
-    this.#disputed.clear();
+  const task: Task = tasksOf(runtime).every('catalog-settling', INTERVAL_MS, async () => {
+    const disputed = new Set(reported);
+    reported.clear();
     const inDoubt = new Set([...disputed, ...catalog.undecided]);
-    for (const partition of this.#waited.keys()) if (!inDoubt.has(partition)) this.#waited.delete(partition);
+    for (const partition of passes.keys()) if (!inDoubt.has(partition)) passes.delete(partition);
     // Each node waits one more pass than the live node before it in ID order, so that they do not compete.
     const rank = peers.voters.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
     for (const partition of inDoubt) {
-      if (this.#task.isClosed) return;
-      const waited = this.#waited.get(partition) ?? 0;
-      this.#waited.set(partition, waited + 1);
+      if (task.isClosed) return;
+      const waited = passes.get(partition) ?? 0;
+      passes.set(partition, waited + 1);
       if (waited < GRACE_PASSES + rank) continue;
       try {
         await changes.settle(partition, disputed.has(partition));
@@ -67,5 +52,6 @@ export class CatalogSettler {
         log.info('could not resolve a pending partition change yet', { partition, code, error: message });
       }
     }
-  }
+  });
+  return task;
 }

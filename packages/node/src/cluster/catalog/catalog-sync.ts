@@ -16,17 +16,15 @@ const PAGES_MAX = Math.ceil((2 * LIMITS.catalogEntriesMax) / PAGE_ENTRIES) + 1;
 export class CatalogSync {
   readonly #catalog: Catalog;
   readonly #peers: Peers;
-  readonly #log: Log;
   readonly #fetching = new Map<string, Promise<void>>();
 
   constructor(parts: { catalog: Catalog; peers: Peers; log: Log }) {
     this.#catalog = parts.catalog;
     this.#peers = parts.peers;
-    this.#log = parts.log;
     parts.peers.onHeartbeat((peerId, { catalog }) => {
       if (this.#fetching.has(peerId) || Buffer.compare(catalog, this.#catalog.digest) === 0) return;
       this.fetch(peerId).catch((thrown: unknown) => {
-        this.#log.warn('a catalog could not be fetched', {
+        parts.log.warn('a catalog could not be fetched', {
           peer: peerId,
           error: toMendlogError(thrown).message,
         });

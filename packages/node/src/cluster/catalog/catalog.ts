@@ -16,8 +16,6 @@ import {
   type CatalogAcceptance,
   type CatalogBallots,
   type CatalogEntry,
-  type CatalogPromise,
-  type CatalogSeal,
   type CatalogSlot,
   CatalogState,
   holdsAbove,
@@ -187,11 +185,12 @@ export class Catalog {
 
   /** Handles a request from a proposer. */
   async answer({ entries, promise, accept, seal, newerThan }: CatalogRequest): Promise<CatalogResponse> {
+    const state = this.#state;
     return {
       entries: entries.length === 0 ? [] : await this.merge(entries),
-      ...(promise === undefined ? {} : { promise: await this.#promise(promise) }),
+      ...(promise && { promise: await this.#vote(() => state.promise(promise.partition, promise.version)) }),
       ...(accept === undefined ? {} : { acceptance: await this.#accept(accept) }),
-      ...(seal === undefined ? {} : { sealed: await this.#seal(seal) }),
+      ...(seal === undefined ? {} : { sealed: await this.#vote(() => state.seal(seal)) }),
       ...(newerThan === undefined ? {} : { newer: this.#newerThan(newerThan) }),
     };
   }
@@ -216,23 +215,14 @@ export class Catalog {
     });
   }
 
-  #seal(counter: number): Promise<CatalogSeal> {
-    return this.#serialized(async () => {
-      this.#expectInSync();
-      const { answer, slots } = this.#state.seal(counter);
-      await this.#persist(slots);
-      return answer;
-    });
-  }
-
   /**
-   * Handles a Paxos prepare request. A recovering store rejects with NO_VOTE, as in `#accept`, because it does not know
-   * what the store that it replaces had accepted.
+   * Handles a request to promise or to seal. A recovering store rejects with NO_VOTE, as in `#accept`, because it does
+   * not know what the store that it replaces had accepted.
    */
-  #promise({ partition, version }: Pick<CatalogEntry, 'partition' | 'version'>): Promise<CatalogPromise> {
+  #vote<Answer>(decide: () => { answer: Answer; slots: readonly CatalogSlot[] }): Promise<Answer> {
     return this.#serialized(async () => {
       this.#expectInSync();
-      const { answer, slots } = this.#state.promise(partition, version);
+      const { answer, slots } = decide();
       await this.#persist(slots);
       return answer;
     });

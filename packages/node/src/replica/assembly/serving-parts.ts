@@ -3,9 +3,9 @@
 import { MendlogError } from '@mendlog/core';
 import { NOT_IN_SYNC } from '@mendlog/core/quorum';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { CatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
+import { startCatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
-import { CatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
+import { startCatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
 import { PartitionChanges } from '../../cluster/catalog/create-trim-drop-partitions.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
 import { findLost } from '../../quorum/find-lost.ts';
@@ -108,8 +108,8 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   };
   const tasks: Pick<Task, 'close'>[] = [
     readers.leveller,
-    new CatalogSettler({ ...parts, changes }),
-    new CatalogCleaner({ ...parts, beforeForgetting }),
+    startCatalogSettler({ ...parts, changes }),
+    startCatalogCleaner({ ...parts, beforeForgetting }),
   ];
   const hooks: ReplicaHooks = {
     limitPurges: (limit) => parts.purger.limitWith(limit),

@@ -6,35 +6,29 @@ const policy = { expiryMs: 10_000, attemptsMax: 3, backoffMs: 100, backoffMaxMs:
 const fresh: HintState = { createdAtMs: 1_000, attempts: 0, nextAttemptAtMs: 0 };
 
 test('hint policy: a fresh hint is replayed', () => {
-  expect(decideHint(fresh, 1_000, policy)).toEqual({ do: 'replay' });
+  expect(decideHint(fresh, 1_000, policy)).toBe('replay');
 });
 
 test('hint policy: a hint expires at its maximum age, regardless of its attempts', () => {
-  expect(decideHint(fresh, 10_999, policy)).toEqual({ do: 'replay' });
-  expect(decideHint(fresh, 11_000, policy)).toEqual({ do: 'end', as: 'expired' });
-  expect(decideHint({ ...fresh, attempts: 3, nextAttemptAtMs: 99_999 }, 11_000, policy)).toEqual({
-    do: 'end',
-    as: 'expired',
-  });
+  expect(decideHint(fresh, 10_999, policy)).toBe('replay');
+  expect(decideHint(fresh, 11_000, policy)).toBe('expired');
+  expect(decideHint({ ...fresh, attempts: 3, nextAttemptAtMs: 99_999 }, 11_000, policy)).toBe('expired');
 });
 
 test('hint policy: a hint is not replayed before its next attempt is due', () => {
   const hint = { ...fresh, attempts: 1, nextAttemptAtMs: 2_000 };
-  expect(decideHint(hint, 1_999, policy)).toEqual({ do: 'wait', untilMs: 2_000 });
-  expect(decideHint(hint, 2_000, policy)).toEqual({ do: 'replay' });
+  expect(decideHint(hint, 1_999, policy)).toBe('wait');
+  expect(decideHint(hint, 2_000, policy)).toBe('replay');
 });
 
 test('hint policy: setting the clock back delays a hint by at most the maximum backoff', () => {
   const hint = { ...fresh, attempts: 1, nextAttemptAtMs: 9_000 };
-  expect(decideHint(hint, 9_000 - policy.backoffMaxMs, policy)).toEqual({ do: 'wait', untilMs: 9_000 });
-  expect(decideHint(hint, 9_000 - policy.backoffMaxMs - 1, policy)).toEqual({ do: 'replay' });
+  expect(decideHint(hint, 9_000 - policy.backoffMaxMs, policy)).toBe('wait');
+  expect(decideHint(hint, 9_000 - policy.backoffMaxMs - 1, policy)).toBe('replay');
 });
 
 test('hint policy: a hint fails immediately after its last attempt', () => {
-  expect(decideHint({ ...fresh, attempts: 3, nextAttemptAtMs: 5_000 }, 2_000, policy)).toEqual({
-    do: 'end',
-    as: 'failed',
-  });
+  expect(decideHint({ ...fresh, attempts: 3, nextAttemptAtMs: 5_000 }, 2_000, policy)).toBe('failed');
 });
 
 test('hint policy: the backoff doubles up to its maximum, and half of it is random (jitter=0, 1)', () => {

@@ -34,22 +34,18 @@ export const HINT_POLICY_DEFAULT: HintPolicy = {
   backoffMaxMs: 60_000,
 };
 
-type HintDecision =
-  | { readonly do: 'replay' }
-  | { readonly do: 'wait'; readonly untilMs: number }
-  | { readonly do: 'end'; readonly as: 'expired' | 'failed' };
+type HintDecision = 'replay' | 'wait' | 'expired' | 'failed';
 
 /**
  * Decides whether to replay a hint now, wait for its backoff, or discard it. The caller must check that the target is
  * up. While it is down no attempts are used, so the hint can only expire.
  */
 export function decideHint(hint: HintState, nowMs: number, policy: HintPolicy): HintDecision {
-  if (nowMs >= hint.createdAtMs + policy.expiryMs) return { do: 'end', as: 'expired' };
-  if (hint.attempts >= policy.attemptsMax) return { do: 'end', as: 'failed' };
+  if (nowMs >= hint.createdAtMs + policy.expiryMs) return 'expired';
+  if (hint.attempts >= policy.attemptsMax) return 'failed';
   // A remaining delay above the maximum backoff means that the clock was set back.
   const leftMs = hint.nextAttemptAtMs - nowMs;
-  if (leftMs > 0 && leftMs <= policy.backoffMaxMs) return { do: 'wait', untilMs: hint.nextAttemptAtMs };
-  return { do: 'replay' };
+  return leftMs > 0 && leftMs <= policy.backoffMaxMs ? 'wait' : 'replay';
 }
 
 /** The hint's state after a failed attempt. `jitter` is random in [0, 1). */

@@ -30,16 +30,12 @@ export function planReplay(
   const ended: ReplayPlan['ended'][number][] = [];
   const due: StoredHintBatch[] = [];
   for (const hint of hints) {
-    if (hint.isDamaged === true) {
-      ended.push({ hint, as: 'damaged' });
+    const decision = hint.isDamaged === true ? 'damaged' : decideHint(hint, nowMs, policy);
+    if (decision !== 'replay' && decision !== 'wait') {
+      ended.push({ hint, as: decision });
       continue;
     }
-    const decision = decideHint(hint, nowMs, policy);
-    if (decision.do === 'end') {
-      ended.push({ hint, as: decision.as });
-      continue;
-    }
-    if (decision.do === 'wait' || !isTargetAlive) break;
+    if (decision === 'wait' || !isTargetAlive) break;
     const isApart = hint.attempts > 0 || (due[0]?.attempts ?? 0) > 0;
     if (due.length > 0 && isApart) break;
     due.push(hint);

@@ -9,6 +9,7 @@ import {
   jobCompleted,
   jobFailed,
   jobLeft,
+  jobMoved,
   jobStarted,
 } from '../../src/repair/anti-entropy/job-states.ts';
 
@@ -17,7 +18,6 @@ const job = (id: string, changes: Partial<Job> = {}): Job => ({
   ...changes,
 });
 const nextJob = (jobs: readonly Job[], nowMs: number) => nextJobs(jobs, nowMs, 1)[0];
-const NOTHING = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
 const PROGRESS = { recordsCompared: 10, recordsRepaired: 2, bytesSent: 30, bytesReceived: 40 };
 
 describe('job: scheduling order', () => {
@@ -73,7 +73,7 @@ describe('job: lifecycle', () => {
   test('job: starts, completes and records its results', () => {
     const started = jobStarted(job('a'), 200);
     expect(started).toMatchObject({ status: 'RUNNING', attempts: 1, startedAtMs: 200 });
-    expect(jobCompleted(started, PROGRESS, 300)).toMatchObject({
+    expect(jobCompleted(jobMoved(started, PROGRESS), 300)).toMatchObject({
       status: 'COMPLETED',
       finishedAtMs: 300,
       ...PROGRESS,
@@ -84,11 +84,7 @@ describe('job: lifecycle', () => {
     const waits = [0, 1].map((jitter) => {
       let attempt = job('a');
       return Array.from({ length: JOB_POLICY.attemptsMax }, () => {
-        attempt = jobFailed(
-          jobStarted(attempt, 1000),
-          { error: 'no route', jitter, progress: NOTHING },
-          1000,
-        );
+        attempt = jobFailed(jobStarted(attempt, 1000), { error: 'no route', jitter }, 1000);
         expect(attempt.error).toBe('no route');
         return attempt.status === 'PENDING'
           ? attempt.notBeforeMs - 1000
@@ -103,9 +99,9 @@ describe('job: lifecycle', () => {
 
   test('job: waits only for the nodes that were down, without using up an attempt', () => {
     const started = jobStarted(job('a', { nodes: ['n1', 'n2', 'n3'], left: ['n2', 'n3'] }), 200);
-    const waiting = jobLeft(started, PROGRESS, ['n3']);
+    const waiting = jobLeft(jobMoved(started, PROGRESS), ['n3']);
     expect(waiting).toMatchObject({ status: 'PENDING', attempts: 0, left: ['n3'], ...PROGRESS });
-    const done = jobCompleted(jobStarted(waiting, 300), PROGRESS, 400);
+    const done = jobCompleted(jobMoved(jobStarted(waiting, 300), PROGRESS), 400);
     expect(done).toMatchObject({
       status: 'COMPLETED',
       nodes: ['n1', 'n2', 'n3'],
@@ -117,14 +113,14 @@ describe('job: lifecycle', () => {
   test('job: the totals include progress made by failed attempts', () => {
     let current = job('a');
     for (let i = 0; i < JOB_POLICY.attemptsMax; i++) {
-      current = jobFailed(jobStarted(current, 1), { error: 'cut off', jitter: 0, progress: PROGRESS }, 2);
+      current = jobFailed(jobMoved(jobStarted(current, 1), PROGRESS), { error: 'cut off', jitter: 0 }, 2);
     }
     expect(current).toMatchObject({ status: 'FAILED', recordsRepaired: 6, bytesReceived: 120 });
   });
 
   test('job: success after a failure leaves no error', () => {
-    const failed = jobFailed(jobStarted(job('a'), 1), { error: 'no route', jitter: 0, progress: NOTHING }, 2);
-    const completed = jobCompleted(jobStarted(failed, 3000), PROGRESS, 3100);
+    const failed = jobFailed(jobStarted(job('a'), 1), { error: 'no route', jitter: 0 }, 2);
+    const completed = jobCompleted(jobMoved(jobStarted(failed, 3000), PROGRESS), 3100);
     expect(completed).not.toHaveProperty('error');
     expect(completed.attempts).toBe(2);
   });
@@ -132,7 +128,7 @@ describe('job: lifecycle', () => {
   test('job: a restart resets running jobs to pending, and leaves the others unchanged', () => {
     const running = jobStarted(job('a'), 200);
     expect(jobAfterRestart(running)).toMatchObject({ status: 'PENDING', attempts: 1 });
-    for (const other of [job('b'), jobCompleted(running, PROGRESS, 3), jobCancelled(job('c'), 4)]) {
+    for (const other of [job('b'), jobCompleted(jobMoved(running, PROGRESS), 3), jobCancelled(job('c'), 4)]) {
       expect(jobAfterRestart(other)).toBe(other);
     }
   });
@@ -140,9 +136,7 @@ describe('job: lifecycle', () => {
   test('job: a repeatedly interrupted job eventually fails', () => {
     let current = job('a');
     for (let i = 0; i < JOB_POLICY.attemptsMax; i++) current = jobAfterRestart(jobStarted(current, 1));
-    expect(
-      jobFailed(jobStarted(current, 1), { error: 'again', jitter: 0, progress: NOTHING }, 2).status,
-    ).toBe('FAILED');
+    expect(jobFailed(jobStarted(current, 1), { error: 'again', jitter: 0 }, 2).status).toBe('FAILED');
   });
 
   test('job: cancelling a job finishes it', () => {

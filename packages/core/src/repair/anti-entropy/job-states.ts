@@ -40,20 +40,26 @@ export function jobStarted(job: Job, nowMs: number): Job {
   return { ...job, status: 'RUNNING', attempts: job.attempts + 1, startedAtMs: nowMs };
 }
 
-export function jobCompleted(job: Job, progress: JobProgress, nowMs: number): Job {
+export function jobCompleted(job: Job, nowMs: number): Job {
   const { error: _resolved, ...rest } = job;
-  return { ...rest, ...added(job, progress), left: [], status: 'COMPLETED', finishedAtMs: nowMs };
+  return { ...rest, left: [], status: 'COMPLETED', finishedAtMs: nowMs };
 }
 
 /** Adds a running job's progress. */
 export function jobMoved(job: Job, progress: JobProgress): Job {
-  return { ...job, ...added(job, progress) };
+  return {
+    ...job,
+    recordsCompared: job.recordsCompared + progress.recordsCompared,
+    recordsRepaired: job.recordsRepaired + progress.recordsRepaired,
+    bytesSent: job.bytesSent + progress.bytesSent,
+    bytesReceived: job.bytesReceived + progress.bytesReceived,
+  };
 }
 
 /** Requeues a job whose remaining nodes are down. The attempt does not count. */
-export function jobLeft(job: Job, progress: JobProgress, left: readonly string[]): Job {
+export function jobLeft(job: Job, left: readonly string[]): Job {
   const { error: _resolved, ...rest } = job;
-  return { ...rest, ...added(job, progress), left, status: 'PENDING', attempts: job.attempts - 1 };
+  return { ...rest, left, status: 'PENDING', attempts: job.attempts - 1 };
 }
 
 /** Requeues a job whose transfer was cut off. The job resumes soon, and its count of attempts is reset. */
@@ -62,12 +68,7 @@ export function jobInterrupted(job: Job, error: string, nowMs: number): Job {
 }
 
 /** Schedules a retry, or fails the job after its last attempt. `jitter` is random in [0, 1). */
-export function jobFailed(
-  before: Job,
-  failure: { readonly error: string; readonly jitter: number; readonly progress: JobProgress },
-  nowMs: number,
-): Job {
-  const job = { ...before, ...added(before, failure.progress) };
+export function jobFailed(job: Job, failure: { error: string; jitter: number }, nowMs: number): Job {
   if (job.attempts >= JOB_POLICY.attemptsMax) {
     return { ...job, status: 'FAILED', error: failure.error, finishedAtMs: nowMs };
   }
@@ -95,14 +96,4 @@ export function jobResumed({ isPaused: _ended, hold: _hold, ...job }: Job): Job 
 
 export function jobCancelled(job: Job, nowMs: number): Job {
   return { ...job, status: 'CANCELLED', finishedAtMs: nowMs };
-}
-
-/** Adds an attempt's progress to the job's totals. */
-function added(job: JobProgress, attempt: JobProgress): JobProgress {
-  return {
-    recordsCompared: job.recordsCompared + attempt.recordsCompared,
-    recordsRepaired: job.recordsRepaired + attempt.recordsRepaired,
-    bytesSent: job.bytesSent + attempt.bytesSent,
-    bytesReceived: job.bytesReceived + attempt.bytesReceived,
-  };
 }

@@ -32,7 +32,6 @@ export interface JobAttemptsOptions extends CommonParts<'runtime' | 'log' | 'met
   readonly isClosed: () => boolean;
 }
 
-/** The progress to pass when an attempt ends. It is zero, because progress is added to the job as it happens. */
 const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
 
 type PlacementCheck = (job: Job, nodeId: string) => boolean;
@@ -76,8 +75,7 @@ export class JobAttempts {
     const nodes = [...new Set(jobs.flatMap(({ left }) => left))].filter((nodeId) => peers.isAlive(nodeId));
     const isStillPlaced = this.#placementCheck();
     const batch = new BatchComparison(jobs);
-    const retryAlone = (job: Job): void =>
-      queue.retryAlone(jobLeft(queue.current(job), NO_PROGRESS, job.left));
+    const retryAlone = (job: Job): void => queue.retryAlone(jobLeft(queue.current(job), job.left));
     const skipped = await visits.run({
       nodes,
       visit: async (nodeId) => {
@@ -166,9 +164,9 @@ export class JobAttempts {
     queue.waitFor(job, occupied);
     // If a busy node was skipped, keep all nodes in the job: the records fetched from it must still reach the others.
     const left = occupied.length > 0 ? job.left : dead;
-    if (left.length > 0) return await queue.save(jobLeft(job, NO_PROGRESS, left));
+    if (left.length > 0) return await queue.save(jobLeft(job, left));
     metrics.jobEnded('completed', (runtime.now() - startedMs) / 1000);
-    await queue.save(jobCompleted(job, NO_PROGRESS, runtime.wallMs()));
+    await queue.save(jobCompleted(job, runtime.wallMs()));
   }
 
   async #fail(started: Job, error: MendlogError, startedMs: number): Promise<void> {
@@ -183,8 +181,7 @@ export class JobAttempts {
     }
     log.warn('an anti-entropy job failed', fields);
     metrics.jobEnded('failed', (runtime.now() - startedMs) / 1000);
-    const failure = { error: error.message, jitter: runtime.random(), progress: NO_PROGRESS };
-    await queue.save(jobFailed(job, failure, runtime.wallMs()));
+    await queue.save(jobFailed(job, { error: error.message, jitter: runtime.random() }, runtime.wallMs()));
   }
 
   #supervision(peerId: string, jobs: readonly Job[], signal: AbortSignal): Supervision {

@@ -17,7 +17,6 @@ import {
   corruptVersionsAround,
   type DamagedBlock,
   formatVersion,
-  frameVersion,
   MendlogError,
   packItems,
   type RecordSource,
@@ -29,7 +28,7 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
-import { framePages } from './frame-pages.ts';
+import { fetchFromReplicas } from './frame-pages.ts';
 
 interface CorruptionRepairOptions extends CommonParts<'runtime' | 'log' | 'store' | 'peers'> {
   readonly placement: Pick<Placement, 'replicaSet'>;
@@ -282,30 +281,13 @@ export class CorruptionRepair {
     return failed.atMs <= Math.max(nowMs - RETRY_MS, this.#peerReturnedMs);
   }
 
-  async #fetchIntact(
-    partition: string,
-    versions: readonly Version[],
-    source: RecordSource,
-  ): Promise<{ left: Version[]; unreached: string[] }> {
-    const { runtime, store, peers, placement, rate } = this.#options;
-    const left = new Map(versions.map((version) => [formatVersion(version), version]));
-    const unreached: string[] = [];
-    for (const nodeId of placement.replicaSet(partition)) {
-      if (nodeId === peers.self) continue;
-      try {
-        for await (const { frames } of framePages(peers.connectionTo(nodeId), partition, [
-          ...left.values(),
-        ])) {
-          const group = packItems(partition, frames);
-          rate.received(group.bytes.length, runtime.now());
-          await store.apply([group], [], source);
-          for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
-        }
-      } catch {
-        unreached.push(nodeId);
-      }
-    }
-    return { left: [...left.values()], unreached };
+  #fetchIntact(partition: string, versions: readonly Version[], source: RecordSource) {
+    const { runtime, store, rate } = this.#options;
+    return fetchFromReplicas(this.#options, { partition, versions }, (frames) => {
+      const group = packItems(partition, frames);
+      rate.received(group.bytes.length, runtime.now());
+      return store.apply([group], [], source);
+    });
   }
 }
 

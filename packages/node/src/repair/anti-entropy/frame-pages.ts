@@ -1,24 +1,46 @@
-/** Reads records from a peer by version, in as many responses as they need. */
-import { decodePacked, itemsOf, LIMITS, MendlogError, type Version } from '@mendlog/core';
+/** Reads records from peers by version, in as many responses as they need. */
+import {
+  decodePacked,
+  formatVersion,
+  frameVersion,
+  itemsOf,
+  LIMITS,
+  MendlogError,
+  type Version,
+} from '@mendlog/core';
 import type { FramesResponse } from '@mendlog/core/quorum';
+import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PeerConnection } from '../../peers/peer-heartbeats.ts';
+import type { Placement } from '../../peers/replica-set-cache.ts';
 
 /**
- * Yields the peer's records with these versions, a page at a time. `unread` lists those that it holds but cannot read.
+ * Asks the partition's other replicas in turn for the records that none has sent yet, and passes each page to `take`.
+ * A replica counts as unreached if its call or `take` fails.
  */
-export async function* framePages(
-  peer: PeerConnection,
-  partition: string,
-  versions: readonly Version[],
-): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
-  for (let at = 0; at < versions.length;) {
-    const page = await framePage(peer, {
-      partition,
-      versions: versions.slice(at, at + LIMITS.fillPageRecords),
-    });
-    yield page;
-    at += page.reached;
+export async function fetchFromReplicas(
+  { peers, placement }: CommonParts<'peers'> & { readonly placement: Pick<Placement, 'replicaSet'> },
+  { partition, versions }: { readonly partition: string; readonly versions: readonly Version[] },
+  take?: (frames: readonly Uint8Array[]) => Promise<unknown>,
+): Promise<{ left: Version[]; unreached: string[] }> {
+  const left = new Map(versions.map((version) => [formatVersion(version), version]));
+  const unreached: string[] = [];
+  for (const nodeId of placement.replicaSet(partition)) {
+    if (nodeId === peers.self) continue;
+    try {
+      const peer = peers.connectionTo(nodeId);
+      const wanted = [...left.values()];
+      for (let at = 0; at < wanted.length;) {
+        const request = { partition, versions: wanted.slice(at, at + LIMITS.fillPageRecords) };
+        const { frames, reached } = await framePage(peer, request);
+        await take?.(frames);
+        for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
+        at += reached;
+      }
+    } catch {
+      unreached.push(nodeId);
+    }
   }
+  return { left: [...left.values()], unreached };
 }
 
 /**

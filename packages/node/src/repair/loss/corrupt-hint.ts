@@ -1,8 +1,8 @@
 /** Finds out what is lost with a corrupt hint that carried writes at the level ANY. */
-import { formatVersion, frameVersion, type StoredHintBatch, type Version } from '@mendlog/core';
+import { formatVersion, type StoredHintBatch } from '@mendlog/core';
 import { counterSpan, hintedVersions, type LostRange } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import { framePages } from '../anti-entropy/frame-pages.ts';
+import { fetchFromReplicas } from '../anti-entropy/frame-pages.ts';
 import type { LossRecorder } from './loss-recorder.ts';
 
 interface HintParts extends CommonParts<'store' | 'peers' | 'placement'> {
@@ -27,11 +27,9 @@ export async function recordCorruptHint(parts: HintParts, hint: StoredHintBatch)
   for (const { partition, versions } of hint.groups) {
     const alike = carried.filter((group) => group.partition === partition);
     const safe = new Set(alike.flatMap((group) => hintedVersions(group.versions).map(formatVersion)));
-    const left = await absentFromReplicas(
-      parts,
-      partition,
-      hintedVersions(versions).filter((one) => !safe.has(formatVersion(one))),
-    );
+    const unsafe = hintedVersions(versions).filter((one) => !safe.has(formatVersion(one)));
+    // The records still count as absent if a replica cannot be asked.
+    const { left } = await fetchFromReplicas(parts, { partition, versions: unsafe });
     if (left.length === 0) continue;
     const { from, to } = counterSpan(left);
     // Report 0 records as certainly lost: a replica that is down may have them, or they may have been overwritten.
@@ -39,21 +37,4 @@ export async function recordCorruptHint(parts: HintParts, hint: StoredHintBatch)
   }
   if (partitions.length > 0)
     losses.add({ cause: 'corrupt hint', status: 'lost', partitions, hasMorePartitions: false });
-}
-
-async function absentFromReplicas(
-  { peers, placement }: HintParts,
-  partition: string,
-  versions: readonly Version[],
-): Promise<Version[]> {
-  const left = new Map(versions.map((version) => [formatVersion(version), version]));
-  for (const node of placement.replicaSet(partition).filter((one) => one !== peers.self)) {
-    try {
-      for await (const { frames } of framePages(peers.connectionTo(node), partition, [...left.values()]))
-        for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
-    } catch {
-      // The records still count as absent if a replica cannot be asked.
-    }
-  }
-  return [...left.values()];
 }

@@ -5,6 +5,7 @@
 
 import { type ErrorShape, MendlogError } from '../errors/mendlog-error.ts';
 import { codeOf } from '../errors/thrown.ts';
+import type { ReplicaSet } from './consistency-levels.ts';
 
 /**
  * Why a read stops using a replica, and asks another in its place:
@@ -32,6 +33,13 @@ export function isRepairRefused({ details }: Pick<ErrorShape, 'details'>): boole
 /** What a coordinator needs to know about the nodes in order to choose replicas. */
 export interface ReplicaPorts {
   readonly self: string;
+  /** Returns the partition's replicas. The array is the same object for as long as the replica set is unchanged. */
+  replicaSet(partition: string): ReplicaSet;
+  /**
+   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
+   * if it is known to be in sync on all partitions.
+   */
+  isInSyncOn(partition: string, node: string): boolean;
   isAlive(node: string): boolean;
   /** Whether a live node has briefly stopped responding, or has a stalled disk. Defaults to false. */
   isImpaired?(node: string): boolean;

@@ -1,8 +1,10 @@
 import type { ReplicaPorts } from '@mendlog/core/quorum';
 import type { Peers } from '../peers/peer-heartbeats.ts';
 
-/** What the coordinators of writes and reads know about the replicas. */
-export function replicaPorts(peers: Pick<Peers, 'self' | 'isAlive' | 'fitness'>): Required<ReplicaPorts> {
+/** What the coordinators of writes and reads know about the health of the replicas. */
+export function replicaPorts(
+  peers: Pick<Peers, 'self' | 'isAlive' | 'fitness'>,
+): Omit<Required<ReplicaPorts>, 'replicaSet' | 'isInSyncOn'> {
   return {
     self: peers.self,
     isAlive: (node) => peers.isAlive(node),

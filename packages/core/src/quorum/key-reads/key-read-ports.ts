@@ -6,7 +6,6 @@
 import type { KeyState } from '../../protocol/key-claims.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
 import type { RecordKey } from '../../record/record-key.ts';
-import type { ReplicaSet } from '../consistency-levels.ts';
 import type { ReplicaPorts } from '../replicas-to-read.ts';
 
 export interface KeyQuery {
@@ -34,12 +33,6 @@ export interface KeyResponses {
 }
 
 export interface KeyReadPorts extends ReplicaPorts {
-  replicaSet(partition: string): ReplicaSet;
-  /**
-   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
-   * if it is known to be in sync on all partitions.
-   */
-  isInSyncOn(partition: string, node: string): boolean;
   /** Monotonic time in milliseconds. */
   elapsedMs(): number;
   /** Calls `pump` at the end of this event-loop iteration. */

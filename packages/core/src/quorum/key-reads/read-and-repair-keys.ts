@@ -201,9 +201,7 @@ export class KeyReadCoordinator {
     if (round === undefined) return;
     const needed = [...round.waiting.values()].filter(({ isExtra }) => !isExtra);
     const waiting = needed.map(({ node }) => node).join(', ');
-    const error = new MendlogError('READ_TIMEOUT', `${waiting} did not respond in time`).toShape();
-    for (const { end } of round.reads) end({ ok: false, error });
-    this.#end(round);
+    this.#fail(round, new MendlogError('READ_TIMEOUT', `${waiting} did not respond in time`));
   }
 
   /** Ends the round, without further queries or repairs, if all its reads were abandoned. */
@@ -259,7 +257,7 @@ export class KeyReadCoordinator {
   #queryMore(round: KeyReadRound, count: number): void {
     const usable = this.#usable(round);
     if (usable.length < count) {
-      this.#fail(round);
+      this.#fail(round, round.tooFew(this.#ports));
       return;
     }
     const isFirst = round.responses.size === 0 && round.waiting.size === 0;
@@ -379,7 +377,7 @@ export class KeyReadCoordinator {
   #onFetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
     const leftOut: PendingRead[] = [];
-    const last = lastGiven(frames);
+    const last = frames.findLastIndex((frame) => frame !== undefined);
     for (const [i, read] of reads.entries()) {
       const at = round.reads.indexOf(read);
       const winner = round.winners[at];
@@ -466,8 +464,8 @@ export class KeyReadCoordinator {
     this.#end(round);
   }
 
-  #fail(round: KeyReadRound): void {
-    const error = round.tooFew(this.#ports).toShape();
+  #fail(round: KeyReadRound, cause: MendlogError): void {
+    const error = cause.toShape();
     for (const { end } of round.reads) end({ ok: false, error });
     this.#end(round);
   }
@@ -491,9 +489,3 @@ export class KeyReadCoordinator {
 }
 
 const NO_REPAIRS: readonly KeyRepair<PendingRead>[] = [];
-/** The index of the last frame present; -1 if there is none. */
-function lastGiven(frames: KeyResponses['frames']): number {
-  let last = frames.length - 1;
-  while (last >= 0 && frames[last] === undefined) last--;
-  return last;
-}

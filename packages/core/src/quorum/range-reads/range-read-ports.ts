@@ -4,7 +4,6 @@
  */
 
 import type { PackedGroup } from '../../protocol/packed.ts';
-import type { ReplicaSet } from '../consistency-levels.ts';
 import type { ReplicaPorts } from '../replicas-to-read.ts';
 import type { RangeRequest } from './range-messages.ts';
 
@@ -19,12 +18,6 @@ export interface RangeQuery {
 }
 
 export interface RangeReadPorts extends ReplicaPorts {
-  replicaSet(partition: string): ReplicaSet;
-  /**
-   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
-   * if it is known to be in sync on all partitions.
-   */
-  isInSyncOn(partition: string, node: string): boolean;
   /**
    * Calls `onSlow` periodically, and `onTimeout` at the read timeout or the deadline, whichever is earlier.
    * `stopTimers` cancels both.

@@ -52,13 +52,13 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   isOver = false;
   /** Roughly how long the current phase has taken. */
   waitedMs = 0;
-  readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>;
+  readonly #ports: RangeReadPorts;
   readonly #tasks: readonly RangeTask[];
   #page: { readonly node: string; readonly pages: readonly RangePage[] } | undefined;
   /** The replicas that take part in the listing rounds. */
   #chosen: readonly string[] = [];
 
-  constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>, admitted: AdmittedRead) {
+  constructor(ports: RangeReadPorts, admitted: AdmittedRead) {
     const { id, partition, ranges, replicas, level, needed, repair, caller, end } = admitted;
     super(replicas, needed);
     this.admitted = admitted;

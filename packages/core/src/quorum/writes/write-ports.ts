@@ -5,20 +5,12 @@
 
 import type { ApplyResult, HintBatch } from '../../ports/store.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
-import type { ReplicaSet } from '../consistency-levels.ts';
 import type { ReplicaPorts } from '../replicas-to-read.ts';
 import type { HeadsRequest } from './counter-round.ts';
 
 export interface WritePorts extends ReplicaPorts {
   /** The origin (the part after the counter) of the versions that this node assigns. Random, and new at each start. */
   readonly incarnation: string;
-  /** Returns the partition's replicas. The array is the same object for as long as the replica set is unchanged. */
-  replicaSet(partition: string): ReplicaSet;
-  /**
-   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
-   * if it is known to be in sync on all partitions.
-   */
-  isInSyncOn(partition: string, node: string): boolean;
   /** The highest counter of the partition that is stored here. */
   storedHead(partition: string): number;
   /** Wall-clock milliseconds since the Unix epoch. Written into records, but never used for ordering. */

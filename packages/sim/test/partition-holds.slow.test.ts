@@ -139,9 +139,9 @@ test("holds: a pause stops another node's running job before it returns", () =>
     await ask(sim, ({ cluster }) => cluster.setHealingLimit(100));
     await control.resume(jobId);
     await antiEntropy.queue(PARTITION, 'manual');
-    expect(antiEntropy.countByStatus()).toMatchObject({ RUNNING: 1 });
+    expect(antiEntropy.jobs.countByStatus()).toMatchObject({ RUNNING: 1 });
     await control.pause(jobId);
-    expect(antiEntropy.countByStatus()).toMatchObject({ RUNNING: 0, COMPLETED: 0 });
+    expect(antiEntropy.jobs.countByStatus()).toMatchObject({ RUNNING: 0, COMPLETED: 0 });
   }));
 
 test.each([

@@ -49,7 +49,6 @@ export {
 export {
   AntiEntropySession,
   type ReplicaSummary,
-  rememberTheSame,
   type SessionOptions,
   type SessionOutcome,
   type SessionStep,

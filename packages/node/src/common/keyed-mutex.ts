@@ -1,36 +1,26 @@
 /** Runs tasks with the same name one at a time, in submission order. */
 export class KeyedMutex {
-  readonly #last = new Map<string, Promise<void>>();
-  readonly #counts = new Map<string, number>();
+  /** By name, the number of unfinished tasks, and the end of the last one. */
+  readonly #queues = new Map<string, { count: number; last: Promise<void> }>();
 
   /** The number of unfinished tasks with this name, including the running one. */
   count(name: string): number {
-    return this.#counts.get(name) ?? 0;
+    return this.#queues.get(name)?.count ?? 0;
   }
 
   async run<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
-    const result = (this.#last.get(name) ?? Promise.resolve()).then(work);
-    this.#counts.set(name, this.count(name) + 1);
-    const ended = result.then(
-      () => this.#ended(name),
-      () => this.#ended(name),
-    );
-    this.#last.set(name, ended);
+    const queue = this.#queues.getOrInsert(name, { count: 0, last: Promise.resolve() });
+    const result = queue.last.then(work);
+    const end = (): void => {
+      if (--queue.count === 0) this.#queues.delete(name);
+    };
+    queue.count++;
+    queue.last = result.then(end, end);
     return await result;
   }
 
   /** Resolves when all submitted tasks have finished. */
   async settled(): Promise<void> {
-    await Promise.all(this.#last.values());
-  }
-
-  #ended(name: string): void {
-    const left = this.count(name) - 1;
-    if (left > 0) {
-      this.#counts.set(name, left);
-    } else {
-      this.#counts.delete(name);
-      this.#last.delete(name);
-    }
+    await Promise.all(this.#queues.values().map(({ last }) => last));
   }
 }

@@ -2,7 +2,9 @@
  * Parses and validates peer lists. Each node needs a unique ID and address. An incomplete or duplicate entry
  * rejects the whole list, and the error names the setting it came from.
  */
+
 import { MendlogError } from '@mendlog/core';
+import { isObject } from './is-object.ts';
 
 const NODE_ID = /^[A-Za-z0-9._-]{1,100}$/;
 const EXAMPLE = 'http://127.0.0.1:8081';
@@ -33,14 +35,13 @@ export function peersFromText(text: string, where: string): Record<string, strin
 
 /** Validates an object that maps node IDs to URLs. Throws BAD_CONFIG. */
 export function checkPeers(peers: unknown, where: string): void {
-  const entries = entriesOf(peers);
-  if (entries === undefined)
+  if (!isObject(peers) || peers instanceof Map)
     throw new MendlogError(
       'BAD_CONFIG',
       `${where} must be an object that maps node IDs to URLs, such as { node1: '${EXAMPLE}' }`,
     );
   const idOf = new Map<string, string>();
-  for (const [id, url] of entries) {
+  for (const [id, url] of Object.entries(peers)) {
     checkNodeId(id, `a node id in ${where}`);
     if (!isUrl(url))
       throw new MendlogError(
@@ -66,11 +67,4 @@ export function addressOf({ protocol, hostname, port }: URL): string {
 
 function isUrl(url: unknown): url is string {
   return typeof url === 'string' && /^https?:\/\//.test(url) && URL.canParse(url);
-}
-
-/** Returns the entries of an object, or undefined for an array, a Map or a non-object. */
-function entriesOf(peers: unknown): [string, unknown][] | undefined {
-  if (typeof peers !== 'object' || peers === null || Array.isArray(peers) || peers instanceof Map)
-    return undefined;
-  return Object.entries(peers);
 }

@@ -7,12 +7,12 @@
  * sends a heartbeat: after a restart or replacement the old one is gone, so the new one is admitted at once.
  */
 
-import { MendlogError, type Store } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.ts';
 import type { HeartbeatRequest } from '../protocol/heartbeat-messages.ts';
+import type { CommonParts } from './common-parts.ts';
 import type { Peers } from './peer-heartbeats.ts';
 
 export interface PeerAdmissionOptions {
@@ -132,11 +132,7 @@ export async function awaitAdmission({
   runtime,
   peers,
   store,
-}: {
-  runtime: Runtime;
-  peers: Peers;
-  store: Store;
-}): Promise<void> {
+}: CommonParts<'runtime' | 'peers' | 'store'>): Promise<void> {
   const untilMs = runtime.now() + DUPLICATE_GRACE_MS;
   for (;;) {
     if (peers.view.standing === 'removed') throw removedError(peers.self);

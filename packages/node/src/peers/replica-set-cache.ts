@@ -133,7 +133,8 @@ export class Placement {
   }
 }
 
-function replicasIn(
+/** The partition's replicas among these members, under its own replication factor if it has one. */
+export function replicasIn(
   { members, replicationFactor }: Roster,
   partition: string,
   own: number | undefined,

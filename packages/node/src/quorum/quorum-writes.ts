@@ -47,7 +47,7 @@ export interface QuorumWritesOptions
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'fitness' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
-  readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;
+  readonly hints: Pick<HintedHandoff, 'keep' | 'counts'>;
   readonly clocks: Pick<Clocks, 'stampMs'>;
   readonly metrics: Pick<ReplicationMetrics, 'wrote'>;
   readonly pacer: Pick<HealingPacer, 'noteCall'>;
@@ -203,11 +203,11 @@ function writePorts(
    * making the request.
    */
   const applyWith = async (groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
-    hints.reserve(kept);
+    hints.counts.reserve(kept);
     try {
       return await placedWrites.apply(groups, kept);
     } catch (thrown) {
-      hints.release(kept);
+      hints.counts.release(kept);
       throw thrown;
     }
   };
@@ -218,7 +218,7 @@ function writePorts(
       await runtime.nextIteration();
       const work = { node: peers.self, parts: () => buffersOf(groups) };
       outcome = await traced.run('store', work, () => applyWith(groups, kept));
-      hints.noteStored(kept);
+      hints.counts.stored(kept);
     } catch (thrown) {
       outcome = toMendlogError(thrown);
     }

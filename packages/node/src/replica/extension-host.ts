@@ -31,7 +31,7 @@ import type { RangeReads } from '../quorum/range-reads.ts';
 import type { AntiEntropy } from '../repair/anti-entropy/anti-entropy.ts';
 import type { PurgeLimit, TombstonePurger } from '../repair/anti-entropy/tombstone-purger.ts';
 import type { HealingPacer } from '../repair/copying/healing-pacer.ts';
-import type { HintedHandoff } from '../repair/hints/hinted-handoff.ts';
+import type { HintCounts } from '../repair/hints/hint-counts.ts';
 import type { HealingRecorder } from '../repair/history/healing-recorder.ts';
 import type { LossRecorder } from '../repair/loss/loss-recorder.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
@@ -105,7 +105,7 @@ interface QuorumAccess {
 /** What repair has found and has yet to do, and the ways to ask it for a comparison. */
 export interface RepairAccess {
   readonly antiEntropy: Pick<AntiEntropy, 'compareNow' | 'repairSoon' | 'isPaused' | 'isCopying'>;
-  readonly hints: Pick<HintedHandoff, 'targets' | 'hasPayloads'>;
+  readonly hints: { readonly counts: Pick<HintCounts, 'targets' | 'hasPayloads'> };
   readonly pacer: Pick<HealingPacer, 'noteCall'>;
   readonly verifier: Pick<Verifier, 'verify'>;
   readonly purger: Pick<TombstonePurger, 'prove'>;

@@ -1,17 +1,14 @@
 /** Reports the local state of changed partitions, for a caller that maintains a table of all replicas. */
 
-import type { Store } from '@mendlog/core';
+import type { CommonParts } from '../peers/common-parts.ts';
 import type { HeldChanges, HeldCursor } from '../protocol/node-status.ts';
 import type { ChangedPartitions } from '../repair/anti-entropy/changed-partitions.ts';
 
 export function partitionUpdates(
-  {
-    store,
-    changedPartitions,
-    incarnation: process,
-  }: { store: Store; changedPartitions: ChangedPartitions; incarnation: string },
+  parts: CommonParts<'store' | 'incarnation'> & { readonly changedPartitions: ChangedPartitions },
   after: HeldCursor | undefined,
 ): HeldChanges {
+  const { store, changedPartitions, incarnation: process } = parts;
   const since = after?.process === process ? after.revision : 0;
   const { revision, partitions } = changedPartitions.changedSince(since);
   const held = partitions.map((partitionId) => {

@@ -10,6 +10,7 @@ import { describe, expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.ts';
 import { QuorumWrites } from '../../src/quorum/quorum-writes.ts';
 import { TracedWork } from '../../src/quorum/traced-work.ts';
+import { HintCounts } from '../../src/repair/hints/hint-counts.ts';
 import { idleFitness } from '../support/idle-fitness.ts';
 import { staticView } from '../support/static-view.ts';
 
@@ -36,7 +37,7 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
     runtime: systemRuntime,
     recovery: { isInSyncOn: () => true },
     placement: { replicaSet: () => PRIMARIES, replicasCounted: () => 0 },
-    hints: { keep: async () => {}, reserve() {}, release() {}, noteStored() {} },
+    hints: { keep: async () => {}, counts: new HintCounts(undefined) },
     metrics: { wrote() {} },
     log: silentLog,
     incarnation: version(1, 9).origin,

@@ -126,7 +126,7 @@ async function withMissedWrite({ hasHints, hasAntiEntropy }: Record<'hasHints' |
   await vi.waitFor(() => expect([a, b].some(({ peers }) => peers.isAlive('c'))).toBe(false), WAIT);
   await put(a, 'new', 'QUORUM');
   expect(await get(b, 'QUORUM')).toBe('new');
-  await vi.waitFor(() => expect([...a.hints.targets, ...b.hints.targets]).toEqual(['c']), WAIT);
+  await vi.waitFor(() => expect([...a.hints.counts.targets, ...b.hints.counts.targets]).toEqual(['c']), WAIT);
   if (!hasHints) await Promise.all([a, b].map(({ hints }) => hints.drop('c', 1)));
   return { a, c: await start('c') };
 }

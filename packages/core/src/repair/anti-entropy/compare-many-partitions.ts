@@ -26,7 +26,7 @@ import { LIMITS } from '../../common/limits.ts';
 import { ROW_BYTES } from '../../digest/kernel.ts';
 import { assert } from '../../errors/assert.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
-import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './merkle-descent-session.ts';
+import { type ReplicaSummary, summariesAreEqual } from './merkle-descent-session.ts';
 import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.ts';
 
 export interface RaisedMarks {
@@ -182,7 +182,7 @@ export class Exchange {
     else if (
       here.trimmedTo > there.trimmedTo ||
       here.purgedTo > there.purgedTo ||
-      !rememberTheSame(here, there) ||
+      !equalBytes(here.retried, there.retried) ||
       // Adopting a purge watermark copies the partition, which must not keep the others waiting.
       (here.purgedTo < there.purgedTo && recordsOf(there) > LIMITS.batchRecordsMax)
     )

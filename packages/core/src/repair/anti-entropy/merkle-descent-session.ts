@@ -63,19 +63,8 @@ export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean
     a.trimmedTo === b.trimmedTo &&
     a.purgedTo === b.purgedTo &&
     equalBytes(a.root, b.root) &&
-    rememberTheSame(a, b)
+    equalBytes(a.retried, b.retried)
   );
-}
-
-/**
- * Whether both replicas keep the same deduplication entries for retried appends whose records were trimmed. True if
- * either does not report them.
- */
-export function rememberTheSame(
-  { retried: a }: Pick<ReplicaSummary, 'retried'>,
-  { retried: b }: Pick<ReplicaSummary, 'retried'>,
-): boolean {
-  return equalBytes(a, b);
 }
 
 /** The session's next step. It applies to both replicas unless noted. */
@@ -130,9 +119,7 @@ export interface SessionOptions {
 
 export class AntiEntropySession {
   readonly #kernel: DigestKernel;
-  readonly #isBrief: boolean;
-  readonly #onlyPulls: boolean;
-  readonly #listingBytesMax: SessionOptions['listingBytesMax'];
+  readonly #options: SessionOptions;
   #level = DIGEST_LAYOUT.levels - 1;
   /** The rows last requested. Responses must stay within them. */
   #requestedRows: readonly IndexRange[] = [];
@@ -153,10 +140,8 @@ export class AntiEntropySession {
   #recordsCompared = 0;
 
   constructor(kernel: DigestKernel, options: SessionOptions = {}) {
-    this.#isBrief = options.isBrief ?? false;
-    this.#onlyPulls = options.onlyPulls ?? false;
     this.#kernel = kernel;
-    this.#listingBytesMax = options.listingBytesMax;
+    this.#options = options;
   }
 
   start(): SessionStep {
@@ -174,7 +159,7 @@ export class AntiEntropySession {
         Math.max(here.trimmedTo, there.trimmedTo),
         Math.max(here.purgedTo, there.purgedTo),
       ];
-      const withRetried = !rememberTheSame(here, there);
+      const withRetried = !equalBytes(here.retried, there.retried);
       // @mutation trim-not-merged
       const differs = {
         trim: here.trimmedTo !== there.trimmedTo || withRetried,
@@ -226,7 +211,7 @@ export class AntiEntropySession {
     });
     this.#segments = new SegmentRound(this.#kernel, segments, {
       trimmedTo: this.#trimmedTo,
-      listingBytesMax: this.#listingBytesMax,
+      listingBytesMax: this.#options.listingBytesMax,
       usesSketches: !this.#hasSketchFailed,
     });
     return this.#followRound(this.#segments.next());
@@ -266,7 +251,8 @@ export class AntiEntropySession {
         this.#found += pull.length + push.length;
         this.#recordsCompared += step.recordsCompared;
         if (pull.length + push.length === 0) return this.#followRound(this.#round.next());
-        return { need: 'transfer', pull, push: this.#onlyPulls ? [] : push, purgedTo: this.#purgedTo };
+        const { onlyPulls } = this.#options;
+        return { need: 'transfer', pull, push: onlyPulls ? [] : push, purgedTo: this.#purgedTo };
       }
       case 'end':
         if (!step.isFullyCompared) this.#isRoundComplete = false;
@@ -289,8 +275,8 @@ export class AntiEntropySession {
   }
 
   #nextRound(): SessionStep {
-    this.#isCaughtUp = this.#isRoundComplete && (this.#found > 0 || this.#onlyPulls);
-    return this.#isBrief && this.#isRoundComplete ? this.#end(false) : { need: 'roots' };
+    this.#isCaughtUp = this.#isRoundComplete && (this.#found > 0 || this.#options.onlyPulls === true);
+    return this.#options.isBrief && this.#isRoundComplete ? this.#end(false) : { need: 'roots' };
   }
 
   #end(equal: boolean): SessionStep {

@@ -8,6 +8,7 @@
  * that never lets the decoding complete.
  */
 
+import { concat } from '../../common/bytes.ts';
 import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH } from '../../digest/kernel.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import { messageOf, nameOf } from '../../errors/thrown.ts';
@@ -24,8 +25,8 @@ export class SketchDecoder {
   readonly #progress = new Uint32Array(PROGRESS_LENGTH);
   /** The item count of each symbol of the difference. The peer's items count as negative. */
   #counts: readonly number[] = [];
-  #cells = new Uint8Array(0);
-  #items = new Uint8Array(0);
+  #cells: Uint8Array = new Uint8Array(0);
+  #items: Uint8Array = new Uint8Array(0);
 
   /** `symbolsMax` bounds the decoding. It is typically 1.4 times the differences worth finding. */
   constructor(kernel: DigestKernel, options: { symbolsMax: number }) {
@@ -65,9 +66,9 @@ export class SketchDecoder {
       const difference = ownCells.slice(0, bytes);
       this.#kernel.subtractSketch(difference, other.subarray(0, bytes));
       counts = countsOf(difference);
-      return lengthened(this.#cells, difference, bytes);
+      return concat(this.#cells, difference);
     });
-    const items = lengthened(this.#items, new Uint8Array(0), cells.length - this.#cells.length);
+    const items = concat(this.#items, new Uint8Array(cells.length - this.#cells.length));
     fromPeer(() => this.#kernel.peelSketch(cells, items, progress));
     this.#cells = cells;
     this.#counts = [...this.#counts, ...counts];
@@ -113,14 +114,6 @@ function countsOf(cells: Uint8Array): number[] {
   return Array.from({ length: cells.length / CELL_BYTES }, (_, i) =>
     view.getInt32(i * CELL_BYTES + 16, true),
   );
-}
-
-/** A copy of `bytes` that is `moreLength` bytes longer, with `more` at the start of the added space. */
-function lengthened(bytes: Uint8Array, more: Uint8Array, moreLength: number): Uint8Array<ArrayBuffer> {
-  const whole = new Uint8Array(bytes.length + moreLength);
-  whole.set(bytes);
-  whole.set(more, bytes.length);
-  return whole;
 }
 
 /** Converts a kernel's RangeError about a peer's data to MALFORMED. */

@@ -139,15 +139,15 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
     gauge(
       'mendlog_repair_records_left',
       'Estimated records that started jobs have yet to repair',
-      () => antiEntropy.recordsLeft,
+      () => antiEntropy.running.recordsLeft,
     ),
     gaugeBy('status', 'mendlog_jobs', 'Retained anti-entropy jobs, by status', () =>
-      Object.entries(antiEntropy.countByStatus()),
+      Object.entries(antiEntropy.jobs.countByStatus()),
     ),
     gauge(
       'mendlog_reconciliation_oldest_pending_seconds',
       'Age of the oldest pending anti-entropy job',
-      () => antiEntropy.oldestPendingMs() / 1000,
+      () => antiEntropy.jobs.oldestPendingMs() / 1000,
     ),
     gauge(
       'mendlog_unverified_age_seconds',

@@ -1,4 +1,5 @@
 /** The requests that an old replica serves during a move (a membership change), besides anti-entropy sessions. */
+
 import type { TailPage } from '@mendlog/core';
 import {
   type ArrivalCursor,
@@ -6,11 +7,11 @@ import {
   LIMITS,
   MendlogError,
   type RecordKey,
-  rankedMembers,
   type Store,
 } from '@mendlog/core';
 import type { Membership, Roster } from '@mendlog/core/cluster';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
+import { replicasIn } from '../../peers/replica-set-cache.ts';
 import type { PlannedCopy } from '../../protocol/membership-messages.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { Catalog } from '../catalog/catalog.ts';
@@ -73,11 +74,9 @@ export function plannedCopiesFrom(
   const transfers: PlannedCopy[] = [];
   for (const { partition, records, bytes } of store.partitions()) {
     const own = catalog.factorOf(partition);
-    const replicasIn = ({ members, replicationFactor }: Roster) =>
-      rankedMembers(partition, members).slice(0, own ?? replicationFactor);
-    const from = replicasIn(roster);
+    const from = replicasIn(roster, partition, own);
     if (records === 0 || from.find((nodeId) => !gone.includes(nodeId)) !== self) continue;
-    for (const node of replicasIn(to))
+    for (const node of replicasIn(to, partition, own))
       if (!from.includes(node)) transfers.push({ node, partitions: 1, bytes });
   }
   return summed(transfers);

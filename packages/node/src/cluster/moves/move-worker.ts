@@ -21,8 +21,8 @@ import type { StoredMembership } from './stored-membership.ts';
 export interface MoveWorkerOptions extends MoveCopierOptions {
   readonly storedMembership: StoredMembership;
   readonly catalog: Catalog;
-  readonly antiEntropy: Pick<AntiEntropy, 'openPartitions'>;
-  readonly hints: Pick<HintedHandoff, 'hasPayloads'>;
+  readonly antiEntropy: Pick<AntiEntropy, 'jobs'>;
+  readonly hints: Pick<HintedHandoff, 'counts'>;
   readonly isInSync: () => boolean;
 }
 
@@ -106,7 +106,7 @@ export class MoveWorker {
     view.expect(epoch);
     if (move === undefined || move.phase === 'settling') return true;
     if (!isInSync()) return false;
-    if (!idsOf(move.to).includes(peers.self)) return move.phase === 'learning' || !hints.hasPayloads;
+    if (!idsOf(move.to).includes(peers.self)) return move.phase === 'learning' || !hints.counts.hasPayloads;
     await (move.phase === 'joint' ? this.#copier.complete(move) : this.#copier.learn(move));
     return true;
   }
@@ -117,7 +117,7 @@ export class MoveWorker {
    */
   get #hasStrays(): boolean {
     const { antiEntropy, placement, peers } = this.#options;
-    return antiEntropy
+    return antiEntropy.jobs
       .openPartitions()
       .some((partition) => !placement.replicaSet(partition).includes(peers.self));
   }

@@ -61,7 +61,7 @@ export function wipeStateOf({
   return {
     process: incarnation,
     catalog: catalog.digest.join(),
-    hasHints: hints.targets.length > 0 || hints.hasPayloads,
+    hasHints: hints.counts.targets.length > 0 || hints.counts.hasPayloads,
     isRepairing: antiEntropy.isCopying,
     ...(store.partitions().some(({ partition }) => holdsBallots(partition)) && { hasRegisters: true }),
     ...(disk !== undefined && { disk }),

@@ -2,17 +2,18 @@
  * Anti-entropy as the rest of the node sees it. It sends each request for repair to the node that leads the
  * partition, and connects the parts that do the work:
  *
- *   requests, job-schedule.ts --> job-queue.ts --> job-runner.ts --> job-attempts.ts --> comparisons.ts
+ *   requests, the schedule --> job-queue.ts --> job-runner.ts --> job-attempts.ts --> comparisons.ts
  */
 
-import { MendlogError } from '@mendlog/core';
-import type { Job, JobPace, JobReason, JobStatus, PartitionHold } from '@mendlog/core/repair';
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { Job, JobPace, JobReason, PartitionHold } from '@mendlog/core/repair';
+import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
+import { reportUnlessCoded } from '../../common/task-errors.ts';
 import { stoppedByOperator } from '../copying/interruption.ts';
 import { Comparisons, type ComparisonsOptions } from './comparisons.ts';
 import { JobControl } from './job-control.ts';
 import { type JobOptions, JobQueue, type JobQueueOptions } from './job-queue.ts';
 import { JobRunner } from './job-runner.ts';
-import { JobSchedule, type JobScheduleOptions } from './job-schedule.ts';
 import { PartitionHolds, type PartitionHoldsOptions } from './partition-holds.ts';
 import { PeerVisits } from './peer-visits.ts';
 import { RunningJobs } from './running-jobs.ts';
@@ -20,8 +21,11 @@ import { RunningJobs } from './running-jobs.ts';
 export interface AntiEntropyOptions
   extends Omit<ComparisonsOptions, 'leads' | 'peers'>,
     PartitionHoldsOptions,
-    Omit<JobQueueOptions, 'visits'>,
-    Omit<JobScheduleOptions, 'isPaused'> {
+    Omit<JobQueueOptions, 'visits'> {
+  /** The interval between scheduled comparisons of all partitions; 0 disables them. */
+  readonly intervalMs: number;
+  /** Whether the divergence detector keeps up with a peer. Scheduled comparisons skip such peers. */
+  readonly isVerified: (nodeId: string) => boolean;
   /** Whether the partition exists anywhere in the cluster. */
   readonly isKnown: (partition: string) => Promise<boolean>;
 }
@@ -37,33 +41,39 @@ export interface ListedJob {
 export class AntiEntropy {
   readonly control: JobControl;
   readonly holds: PartitionHolds;
-  readonly #running: RunningJobs;
+  readonly jobs: Pick<JobQueue, 'countByStatus' | 'oldestPendingMs' | 'openPartitions'>;
+  readonly running: RunningJobs;
   /** The sessions that run outside the queue, with their partitions. */
   readonly #sessions = new Map<AbortController, string>();
   readonly #options: AntiEntropyOptions;
   readonly #comparisons: Comparisons;
   readonly #queue: JobQueue;
   readonly #runner: JobRunner;
-  readonly #schedule: JobSchedule;
+  readonly #schedule: Task;
 
   constructor(options: AntiEntropyOptions) {
     this.#options = options;
     const visits = new PeerVisits(options.runtime);
     this.#queue = new JobQueue({ ...options, visits }, () => this.#runner.runNext());
+    this.jobs = this.#queue;
     this.#comparisons = new Comparisons({ ...options, leads: (partition) => this.#leads(partition) });
-    this.#running = new RunningJobs(options.runtime, this.#queue);
+    this.running = new RunningJobs(options.runtime, this.#queue);
     const { runtime, store, peers, placement } = options;
-    const [queue, running] = [this.#queue, this.#running];
+    const [queue, running] = [this.#queue, this.running];
     this.holds = new PartitionHolds(options, queue, (hold) => this.stopCopying(hold));
     const [holds, isPaused] = [this.holds, () => this.isPaused];
     this.control = new JobControl({ runtime, store, peers, placement, queue, running, holds, isPaused });
     this.#runner = new JobRunner({ ...options, queue, running, visits, comparisons: this.#comparisons });
-    this.#schedule = new JobSchedule({ ...options, isPaused }, this.#queue, this.#comparisons);
+    // Not awaited, so that a slow peer delays neither the next comparison with the others nor shutdown.
+    this.#schedule = tasksOf(runtime).every('scheduled-comparison', options.intervalMs, () => {
+      tasksOf(runtime).run('scheduled-comparison', () => this.compareAll(options.isVerified));
+      return UNFINISHED;
+    });
   }
 
   /** Whether a job or a session is running, and so may have read records that it has yet to send. */
   get isCopying(): boolean {
-    return this.#sessions.size > 0 || this.countByStatus().RUNNING > 0;
+    return this.#sessions.size > 0 || this.#queue.countByStatus().RUNNING > 0;
   }
 
   get isPaused(): boolean {
@@ -85,7 +95,7 @@ export class AntiEntropy {
    */
   stopCopying(hold?: PartitionHold): void {
     const covers = (partition: string): boolean => hold === undefined || hold.partition === partition;
-    this.#running.stop(
+    this.running.stop(
       ({ partition, reason }) => covers(partition) && (reason !== 'manual' || hold?.state !== 'cancelled'),
     );
     this.#options.purges.stop(hold?.partition);
@@ -99,26 +109,29 @@ export class AntiEntropy {
     return this.#queue.add(partition, reason, options);
   }
 
-  /** An estimate of the records that the started, unfinished jobs have yet to copy. */
-  get recordsLeft(): number {
-    return this.#running.recordsLeft;
-  }
-
-  countByStatus(): Record<JobStatus, number> {
-    return this.#queue.countByStatus();
-  }
-
-  oldestPendingMs(): number {
-    return this.#queue.oldestPendingMs();
-  }
-
-  openPartitions(): string[] {
-    return this.#queue.openPartitions();
-  }
-
-  /** Runs the scheduled comparison now, with every live peer. Never rejects. */
-  compareAll(): Promise<void> {
-    return this.#schedule.compareAll();
+  /**
+   * The scheduled comparison. It fetches all roots of each live peer for which `isVerified` is false in a few messages,
+   * and queues a job for each partition that this node leads and whose roots differ. Never rejects.
+   */
+  async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
+    const { runtime, log, metrics, peers } = this.#options;
+    // Skip the joint phase of a membership change too, in which the new replicas are copying their partitions anyway.
+    if (this.isPaused || peers.view.isJoint) return;
+    await Promise.all(
+      peers.nodeIds.map(async (peerId) => {
+        if (peerId === peers.self || !peers.isAlive(peerId)) return;
+        if (isVerified(peerId)) return metrics.compared(1);
+        try {
+          const differing = await this.#comparisons.differingFrom(peerId);
+          const due = differing.filter((partition) => !this.#queue.holds.isPaused(partition));
+          // Queued concurrently, so that one flush persists many jobs.
+          await Promise.all(due.map((partition) => this.#queue.add(partition, 'scheduled')));
+        } catch (thrown) {
+          reportUnlessCoded(runtime, 'scheduled-comparison', thrown);
+          log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
+        }
+      }),
+    );
   }
 
   /** All jobs, newest first, with what each pending job is waiting for. */
@@ -127,7 +140,7 @@ export class AntiEntropy {
       job,
       waitingFor: this.#runner.waitingFor(job),
       isHeld: this.#queue.holdOn(job) !== undefined,
-      pace: this.#running.paceOf(job),
+      pace: this.running.paceOf(job),
     }));
   }
 
@@ -229,7 +242,7 @@ export class AntiEntropy {
   }
 
   close(): Promise<void> {
-    this.#schedule.close();
+    this.#schedule.stop();
     return this.#runner.close();
   }
 

@@ -7,7 +7,6 @@ import {
   EMPTY_REPLICA,
   type ExchangeOutcome,
   type Job,
-  type ReplicaSummary,
   replicaSummary,
   type SessionOutcome,
   summariesAreEqual,
@@ -163,8 +162,7 @@ export class Comparisons {
    */
   async differingFrom(peerId: string): Promise<string[]> {
     const { brings, leads, metrics, peers, placement, store } = this.#options;
-    const theirs = new Map<string, ReplicaSummary>();
-    for await (const [partition, summary] of summariesOf(peers, peerId)) theirs.set(partition, summary);
+    const theirs = new Map(await Array.fromAsync(summariesOf(peers, peerId)));
     const names = new Set([...theirs.keys(), ...store.partitions().map(({ partition }) => partition)]);
     const shared = [...names].filter(
       (partition) => leads(partition) && placement.replicaSet(partition).includes(peerId),

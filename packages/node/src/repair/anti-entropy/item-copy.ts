@@ -46,31 +46,27 @@ export async function pullItems(
   let countMax: number = LIMITS.recordItemsMax;
   for (const rest = [...items]; rest.length > 0;) {
     const next = rest.splice(0, countMax);
-    const reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
-    try {
-      const requested = missingItems(store, partition, next);
-      if (requested.length === 0) continue;
-      const packedItems = packRecordItems(requested);
-      const { packed, answered, vanished } = await link.pull(
-        (bytesMax) => peer.call.peer.items.query({ partition, items: packedItems, bytesMax }),
-        packedBytes,
-      );
-      const frames = requestedFrames(partition, requested, packed);
-      total.unread += unreadItems(requested.length, { frames, answered, vanished });
-      total.vanished += vanished;
-      rest.unshift(...requested.slice(answered));
-      countMax = Math.min(LIMITS.recordItemsMax, 2 * (answered < requested.length ? answered : countMax));
-      onProgress(partition, { bytesSent: packedItems.length, bytesReceived: packed.length });
-      if (frames.length === 0) continue;
-      const { added, trimmed, purged } = await link.intake.store([packItems(partition, frames)], {
-        source: { purgedTo },
-      });
-      // A watermark has risen in the meantime, and records at or below it were rejected.
-      if (trimmed.length + purged.length > 0) total.vanished++;
-      onProgress(partition, { recordsRepaired: added });
-    } finally {
-      reservation.release();
-    }
+    using _reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
+    const requested = missingItems(store, partition, next);
+    if (requested.length === 0) continue;
+    const packedItems = packRecordItems(requested);
+    const { packed, answered, vanished } = await link.pull(
+      (bytesMax) => peer.call.peer.items.query({ partition, items: packedItems, bytesMax }),
+      packedBytes,
+    );
+    const frames = requestedFrames(partition, requested, packed);
+    total.unread += unreadItems(requested.length, { frames, answered, vanished });
+    total.vanished += vanished;
+    rest.unshift(...requested.slice(answered));
+    countMax = Math.min(LIMITS.recordItemsMax, 2 * (answered < requested.length ? answered : countMax));
+    onProgress(partition, { bytesSent: packedItems.length, bytesReceived: packed.length });
+    if (frames.length === 0) continue;
+    const { added, trimmed, purged } = await link.intake.store([packItems(partition, frames)], {
+      source: { purgedTo },
+    });
+    // A watermark has risen in the meantime, and records at or below it were rejected.
+    if (trimmed.length + purged.length > 0) total.vanished++;
+    onProgress(partition, { recordsRepaired: added });
   }
   return total;
 }

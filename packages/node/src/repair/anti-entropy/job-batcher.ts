@@ -19,19 +19,15 @@ interface JobBatcherOptions {
 
 export class JobBatcher {
   readonly #jobs: JobList;
-  readonly #isAlive: (nodeId: string) => boolean;
-  readonly #leftOf: (job: Job) => readonly string[];
-  readonly #isBlocked: (job: Job) => boolean;
+  readonly #options: JobBatcherOptions;
   /** The IDs of the next jobs, in order. Cached, because finding them scans all jobs. */
   #next: string[] = [];
   /** Jobs whose partitions need a session each. */
   readonly #alone = new Set<string>();
 
-  constructor(jobs: JobList, { isAlive, leftOf, isBlocked }: JobBatcherOptions) {
-    this.#isBlocked = isBlocked;
-    this.#leftOf = leftOf;
+  constructor(jobs: JobList, options: JobBatcherOptions) {
     this.#jobs = jobs;
-    this.#isAlive = isAlive;
+    this.#options = options;
   }
 
   /** Invalidates the cached order: a job was added, or may have become runnable. */
@@ -69,7 +65,7 @@ export class JobBatcher {
   #waiting(): Job[] {
     return this.#next.flatMap((id) => {
       const job = this.#jobs.get(id);
-      return job?.status === 'PENDING' ? { ...job, left: this.#leftOf(job) } : [];
+      return job?.status === 'PENDING' ? { ...job, left: this.#options.leftOf(job) } : [];
     });
   }
 
@@ -78,11 +74,11 @@ export class JobBatcher {
    * job does not, so that it reports the failure.
    */
   *#runnable(): Generator<Job> {
+    const { isAlive, leftOf, isBlocked } = this.#options;
     for (const job of this.#jobs.all()) {
-      const { reason } = job;
-      if (job.status !== 'PENDING' || this.#isBlocked(job)) continue;
-      const left = this.#leftOf(job);
-      if (reason === 'manual' || left.length === 0 || left.some(this.#isAlive)) yield job;
+      if (job.status !== 'PENDING' || isBlocked(job)) continue;
+      const left = leftOf(job);
+      if (job.reason === 'manual' || left.length === 0 || left.some(isAlive)) yield job;
     }
   }
 }

@@ -88,15 +88,11 @@ async function remoteListing(
   range: VersionRange,
 ): Promise<Listing> {
   // Sent together, so that the same process responds to both.
-  const [
-    summary,
-    {
-      listings: [listing],
-    },
-  ] = await Promise.all([
+  const [summary, { listings }] = await Promise.all([
     peer.call.peer.root.query({ partition }),
     peer.call.peer.list.query({ ranges: [{ partition, range }] }, { lane: 'bulk' }),
   ]);
+  const [listing] = listings;
   if (listing === undefined || summary.purgedTo < purgedTo)
     throw new MendlogError('UNAVAILABLE', `the source of ${partition} lost its store during the copy`);
   if (listing.trimmedTo > store.trimmedTo(partition))
@@ -114,29 +110,25 @@ async function fetchVersions(
   const total = { found: 0, added: 0 };
   for (const rest = [...wanted]; rest.length > 0;) {
     const next = rest.splice(0, LIMITS.fillPageRecords);
-    const reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
-    try {
-      const versions = [...missingVersions(store, partition, next)];
-      total.found += next.length - versions.length;
-      if (versions.length === 0) continue;
-      const { frames, unread, reached } = await link.pull(
-        (bytesMax) => framePage(peer, { partition, versions, bytesMax }),
-        (page) => bytesOf(page.frames),
-      );
-      rest.unshift(...versions.slice(reached));
-      const { added, purged } = await link.intake.store([packItems(partition, frames)], {
-        source: { purgedTo },
-      });
-      if (purged.some((refused) => refused.purgedTo > purgedTo))
-        throw new MendlogError('UNAVAILABLE', `${partition} was purged further during the copy`);
-      // @mutation corrupt-record-blocks-recovery
-      if (unread.length > 0) await corruptRecords.salvage(source, unread);
-      total.found += frames.length + unread.length;
-      total.added += added + unread.length;
-      onProgress?.({ recordsRepaired: added + unread.length, bytesReceived: bytesOf(frames) });
-    } finally {
-      reservation.release();
-    }
+    using _reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
+    const versions = [...missingVersions(store, partition, next)];
+    total.found += next.length - versions.length;
+    if (versions.length === 0) continue;
+    const { frames, unread, reached } = await link.pull(
+      (bytesMax) => framePage(peer, { partition, versions, bytesMax }),
+      (page) => bytesOf(page.frames),
+    );
+    rest.unshift(...versions.slice(reached));
+    const { added, purged } = await link.intake.store([packItems(partition, frames)], {
+      source: { purgedTo },
+    });
+    if (purged.some((refused) => refused.purgedTo > purgedTo))
+      throw new MendlogError('UNAVAILABLE', `${partition} was purged further during the copy`);
+    // @mutation corrupt-record-blocks-recovery
+    if (unread.length > 0) await corruptRecords.salvage(source, unread);
+    total.found += frames.length + unread.length;
+    total.added += added + unread.length;
+    onProgress?.({ recordsRepaired: added + unread.length, bytesReceived: bytesOf(frames) });
   }
   return total;
 }

@@ -34,8 +34,7 @@ export class PeerVisits {
   }
 
   isOccupied(nodeId: string): boolean {
-    for (const occupied of this.#overdue.values()) if (occupied === nodeId) return true;
-    return false;
+    return this.#overdue.values().some((occupied) => occupied === nodeId);
   }
 
   /**

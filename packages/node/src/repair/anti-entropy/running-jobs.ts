@@ -66,6 +66,7 @@ export class RunningJobs {
     return { recordsLeft: meter?.recordsLeft, recordsPerSecond: 0, bytesPerSecond: 0, timeLeftMs: undefined };
   }
 
+  /** An estimate of the records that the started, unfinished jobs have yet to copy. */
   get recordsLeft(): number {
     return [...this.#latest.values()].reduce((sum, { meter }) => sum + (meter.recordsLeft ?? 0), 0);
   }

@@ -5,8 +5,8 @@
  * peer's list of those too.
  */
 
-import { type Store, toMendlogError } from '@mendlog/core';
-import { type ReplicaSummary, rememberTheSame, replicaSummary } from '@mendlog/core/repair';
+import { equalBytes, type Store, toMendlogError } from '@mendlog/core';
+import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
 import type { Log } from '../../common/log.ts';
 import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { adoptTrim } from './adopt-trim.ts';
@@ -16,18 +16,16 @@ const PAGE = 10_000;
 export class WatermarkSync {
   readonly #store: Store;
   readonly #peers: Peers;
-  readonly #log: Log;
   readonly #inFlight = new Set<Promise<void>>();
 
   constructor(parts: { store: Store; peers: Peers; log: Log }) {
     this.#store = parts.store;
     this.#peers = parts.peers;
-    this.#log = parts.log;
     parts.peers.onAlive((peerId) => {
       const run = this.#adoptFrom(peerId)
         .catch((thrown: unknown) => {
           const error = toMendlogError(thrown).message;
-          this.#log.warn('could not adopt the trim watermarks of a peer', { peer: peerId, error });
+          parts.log.warn('could not adopt the trim watermarks of a peer', { peer: peerId, error });
         })
         .finally(() => this.#inFlight.delete(run));
       this.#inFlight.add(run);
@@ -42,7 +40,7 @@ export class WatermarkSync {
   async #adoptFrom(peerId: string): Promise<void> {
     for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
       const here = replicaSummary(this.#store, partition);
-      const hasOtherRetries = there.retried.length > 0 && !rememberTheSame(here, there);
+      const hasOtherRetries = there.retried.length > 0 && !equalBytes(here.retried, there.retried);
       if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) continue;
       const { peer } = this.#peers.connectionTo(peerId).call;
       const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;

@@ -32,7 +32,7 @@ interface IntakeOptions extends CommonParts<'runtime' | 'store'> {
 }
 
 /** A reservation of this node, for records that it fetches. */
-export interface LocalReservation {
+export interface LocalReservation extends Disposable {
   narrow(ranges: ReservedRanges): void;
   release(): void;
   /**
@@ -93,6 +93,7 @@ export class Intake {
     return {
       narrow: (rest) => this.#reservations.narrow(id, rest),
       release: () => this.release(id),
+      [Symbol.dispose]: () => this.release(id),
       backoffMs: () =>
         this.#reservations.isContended(id) ? Math.min(BACKOFF_MS_MAX, runtime.now() - takenMs) : 0,
     };

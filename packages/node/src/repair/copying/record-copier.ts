@@ -37,15 +37,10 @@ export class RecordCopier {
 
   linkTo(nodeId: string): HealingLink {
     const { runtime, peers } = this.#options;
-    const known = this.#links.get(nodeId);
-    if (known !== undefined) return known;
-    for (const id of this.#links.keys()) if (!peers.nodeIds.includes(id)) this.#links.delete(id);
-    const link = new HealingLink({
-      runtime,
-      intake: this.intake,
-      latencyMs: () => peers.fitness.latencyTo(nodeId),
+    return this.#links.getOrInsertComputed(nodeId, () => {
+      for (const id of this.#links.keys()) if (!peers.nodeIds.includes(id)) this.#links.delete(id);
+      const latencyMs = () => peers.fitness.latencyTo(nodeId);
+      return new HealingLink({ runtime, intake: this.intake, latencyMs });
     });
-    this.#links.set(nodeId, link);
-    return link;
   }
 }

@@ -9,7 +9,7 @@ import type { HintedHandoff } from './hinted-handoff.ts';
 export interface HandoffLagOptions {
   readonly runtime: Runtime;
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'onHeartbeat'>;
-  readonly hints: Pick<HintedHandoff, 'hasPayloads'>;
+  readonly hints: Pick<HintedHandoff, 'counts'>;
 }
 
 export class HandoffLag {
@@ -31,7 +31,7 @@ export class HandoffLag {
   currentMs(): number | undefined {
     const { runtime, peers, hints } = this.#options;
     const nowMs = runtime.now();
-    if (!hints.hasPayloads) this.#emptyMs.set(peers.self, nowMs);
+    if (!hints.counts.hasPayloads) this.#emptyMs.set(peers.self, nowMs);
     const emptyMs = Math.min(...peers.nodeIds.map((nodeId) => this.#emptyMs.get(nodeId) ?? Number.NaN));
     return Number.isFinite(emptyMs) ? nowMs - emptyMs : undefined;
   }

@@ -29,6 +29,7 @@ export class HintCounts {
     return this.#totals;
   }
 
+  /** Whether some hints hold records, of which they may be the only copy. */
   get hasPayloads(): boolean {
     return this.#carriedBytes > 0;
   }
@@ -53,6 +54,7 @@ export class HintCounts {
     this.#carriedBytes += bytes;
   }
 
+  /** Releases the reservation of hints that were not stored, or have ended. */
   release(hints: readonly HintBatch[]): void {
     this.#carriedBytes -= carriedBytes(hints);
   }

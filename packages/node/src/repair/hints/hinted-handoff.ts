@@ -25,8 +25,8 @@ export interface HintedHandoffOptions extends HintReplayOptions {
 const TICK_MS = 500;
 
 export class HintedHandoff {
+  readonly counts: HintCounts;
   readonly #options: HintedHandoffOptions;
-  readonly #counts: HintCounts;
   readonly #replay: HintReplay;
   readonly #joiner: HintJoiner;
   /** Serializes the replaying, merging and dropping of hints, per target node. */
@@ -37,28 +37,13 @@ export class HintedHandoff {
   constructor(options: HintedHandoffOptions) {
     const { store, peers } = options;
     this.#options = options;
-    this.#counts = new HintCounts(options.recorder);
-    this.#joiner = new HintJoiner(options, this.#counts);
-    this.#replay = new HintReplay(options, this.#counts);
+    this.counts = new HintCounts(options.recorder);
+    this.#joiner = new HintJoiner(options, this.counts);
+    this.#replay = new HintReplay(options, this.counts);
     for (const target of store.hintTargets())
-      for (const hint of hintsOf(store, target)) this.#counts.found(hint);
+      for (const hint of hintsOf(store, target)) this.counts.found(hint);
     this.#ticks = tasksOf(options.runtime).every('hints', TICK_MS, () => this.#tick());
     peers.onAlive((target) => this.#replaySoon(target));
-  }
-
-  /** Reserves capacity for the payloads of hints before they are stored. Throws OVERLOADED if it is full. */
-  reserve(hints: readonly HintBatch[]): void {
-    this.#counts.reserve(hints);
-  }
-
-  /** Releases the reservation of hints that were not stored. */
-  release(hints: readonly HintBatch[]): void {
-    this.#counts.release(hints);
-  }
-
-  /** Counts hints that were stored together with their records. */
-  noteStored(hints: readonly HintBatch[]): void {
-    this.#counts.stored(hints);
   }
 
   /** Stores a hint on its own, for a target that seemed alive but did not acknowledge. Never rejects. */
@@ -70,12 +55,12 @@ export class HintedHandoff {
 
   async #persist(hint: HintBatch): Promise<void> {
     try {
-      this.reserve([hint]);
+      this.counts.reserve([hint]);
       await this.#options.store.apply([], [hint]).catch((error: unknown) => {
-        this.release([hint]);
+        this.counts.release([hint]);
         throw error;
       });
-      this.noteStored([hint]);
+      this.counts.stored([hint]);
     } catch (error) {
       this.#options.log.warn('a hint could not be stored', { target: hint.target, error });
       this.#options.recorder?.hintDropped(hint, 'not stored');
@@ -83,35 +68,18 @@ export class HintedHandoff {
     }
   }
 
-  /** Whether some hints hold records, of which they may be the only copy. */
-  get hasPayloads(): boolean {
-    return this.#counts.hasPayloads;
-  }
-
-  get targets(): readonly string[] {
-    return this.#counts.targets;
-  }
-
-  pendingFor(target: string): number {
-    return this.#counts.pendingFor(target);
-  }
-
-  hasPendingFor(target: string): boolean {
-    return this.#counts.pendingFor(target) > 0;
-  }
-
   stats(): HintSummary {
     // A target's last hints leave the store before their deletion is flushed and counted.
-    const inProgress = this.#counts.targets.filter((target) => this.#work.count(target) > 0);
+    const inProgress = this.counts.targets.filter((target) => this.#work.count(target) > 0);
     const waiting = [...this.#options.store.hintTargets(), ...inProgress].map(
-      (target) => [target, this.#counts.pendingFor(target)] as const,
+      (target) => [target, this.counts.pendingFor(target)] as const,
     );
     const byTarget = Object.fromEntries(waiting.filter(([, count]) => count > 0));
     const agesMs = Object.values(this.agesMs());
     return {
       pending: Object.values(byTarget).reduce((sum, count) => sum + count, 0),
       byTarget,
-      ...this.#counts.totals,
+      ...this.counts.totals,
       oldestAgeMs: agesMs.length > 0 ? Math.max(...agesMs) : null,
     };
   }
@@ -183,7 +151,7 @@ export class HintedHandoff {
     if (count === 0) return 0;
     if (rest.groups.length === 0) await store.deleteHints([hint]);
     else await store.putHint(rest);
-    this.#counts.shrunk(hint, rest);
+    this.counts.shrunk(hint, rest);
     return count;
   }
 

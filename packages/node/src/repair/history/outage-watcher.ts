@@ -9,7 +9,7 @@ export interface OutageParts {
   readonly peers: Peers;
   readonly recorder: HealingRecorder;
   readonly recovery: { readonly isInSync: boolean };
-  readonly hints: { hasPendingFor(nodeId: string): boolean };
+  readonly hints: { readonly counts: { pendingFor(nodeId: string): number } };
 }
 
 export class OutageWatcher {
@@ -45,7 +45,8 @@ export class OutageWatcher {
     for (const node of isMember ? peers.nodeIds : []) {
       if (peers.isAlive(node)) continue;
       const wasUp = this.#processes.has(node);
-      if (!wasUp && !(this.#expected.includes(node) && (isOverdue || hints.hasPendingFor(node)))) continue;
+      const isMissed = isOverdue || hints.counts.pendingFor(node) > 0;
+      if (!wasUp && !(this.#expected.includes(node) && isMissed)) continue;
       this.#down.add(node);
       recorder.state(true, {
         kind: 'node-down',

@@ -64,6 +64,10 @@ export function lossOfGroup(group: Group): Loss {
   const missingFiles = group.flatMap(({ node, missingFiles = [] }) =>
     missingFiles.map((path) => ({ node, path })),
   );
+  const widestTime = (widest: typeof Math.min, bound: 'fromMs' | 'toMs'): string | null => {
+    const times = group.map((report) => report[bound]);
+    return timeOf(boundOf(widest, times));
+  };
   return described(
     withFirstPartitions({
       id: group.at(-1)?.id ?? id,
@@ -73,18 +77,8 @@ export function lossOfGroup(group: Group): Loss {
       partitions: [...ranges.values()],
       hasMorePartitions: group.some(({ hasMorePartitions }) => hasMorePartitions),
       isExact: group.every(({ isExact }) => isExact),
-      writtenFrom: timeOf(
-        boundOf(
-          Math.min,
-          group.map(({ fromMs }) => fromMs),
-        ),
-      ),
-      writtenTo: timeOf(
-        boundOf(
-          Math.max,
-          group.map(({ toMs }) => toMs),
-        ),
-      ),
+      writtenFrom: widestTime(Math.min, 'fromMs'),
+      writtenTo: widestTime(Math.max, 'toMs'),
       foundAt: new Date(foundMs).toISOString(),
       closedAt: timeOf(closedMs),
       setAside: group.flatMap(({ node, places }) => places.map((path) => ({ node, path }))),

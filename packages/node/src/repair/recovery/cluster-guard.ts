@@ -141,10 +141,8 @@ export class ClusterGuard {
    * states is undone.
    */
   #noteFullRestore(admitted: string): void {
-    const {
-      lineage: { cluster },
-      peers,
-    } = this.#options;
+    const { lineage, peers } = this.#options;
+    const { cluster } = lineage;
     if (this.#hasUndone || this.#stateMs === undefined || cluster === undefined) return;
     const recovering = [...this.#identities.values()].filter(
       ({ node, votes }) => !votes && (node === admitted || peers.isAlive(node)),

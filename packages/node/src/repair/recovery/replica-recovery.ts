@@ -74,7 +74,7 @@ export class ReplicaRecovery {
     options.peers.onHeartbeat((nodeId, response, sentMs) => {
       // Ignore responses to heartbeats sent before recovery restarted: they may have announced the previous store ID.
       if (sentMs >= this.#restartedMs) this.#state.onHandshakeResponse(nodeId, response);
-      this.#notify();
+      this.#waiters.check();
     });
     this.#beats = tasksOf(this.#runtime)
       .every('recovery', BEAT_MS, () => this.#beat())
@@ -208,7 +208,7 @@ export class ReplicaRecovery {
 
   onHandshakeRequest(nodeId: string, request: HandshakeRequest): HandshakeResponse {
     const response = this.#state.onHandshakeRequest(nodeId, request);
-    this.#notify();
+    this.#waiters.check();
     return response;
   }
 
@@ -283,7 +283,7 @@ export class ReplicaRecovery {
     return (partition, nodeId, { isCaughtUp }) => {
       if (!isCaughtUp) return;
       state.onFetched(partition, nodeId, tick);
-      this.#notify();
+      this.#waiters.check();
     };
   }
 
@@ -349,7 +349,7 @@ export class ReplicaRecovery {
     this.#hasFounded ||= occasion === 'founded';
     if (becomesInSync) peers.beatAll();
     this.#logState();
-    this.#notify();
+    this.#waiters.check();
   }
 
   async #fetchCatalog(state: RecoveryState, nodeId: string): Promise<void> {
@@ -365,7 +365,7 @@ export class ReplicaRecovery {
   async #compare(state: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
     try {
       state.onCompared(nodeId, tick, await this.#pageOf(nodeId, after));
-      this.#notify();
+      this.#waiters.check();
     } catch (thrown) {
       state.onCompareFailed(nodeId, tick);
       throw thrown;
@@ -398,10 +398,6 @@ export class ReplicaRecovery {
     const { code, message } = toMendlogError(thrown);
     this.#options.log.debug('a recovery step was not done and will be retried', { code, message });
   };
-
-  #notify(): void {
-    this.#waiters.check();
-  }
 
   #logState(): void {
     const { missing } = this.#state;

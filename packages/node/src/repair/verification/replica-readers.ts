@@ -89,9 +89,7 @@ export class ReplicaReaders {
   async allSummaries(node: string): Promise<Map<string, ReplicaSummary>> {
     const { store, peers } = this.#parts;
     if (node === peers.self) return new Map(store.partitions().map((one) => [one.partition, one]));
-    const found = new Map<string, ReplicaSummary>();
-    for await (const [partition, summary] of summariesOf(peers, node)) found.set(partition, summary);
-    return found;
+    return new Map(await Array.fromAsync(summariesOf(peers, node)));
   }
 
   async summaries(node: string, names: readonly string[]): Promise<Map<string, ReplicaSummary>> {

@@ -50,7 +50,7 @@ export class ReportExchange {
   }
 
   ownReport(): VerificationReport {
-    const { peers, verifiedTimes, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
+    const { peers, verifiedTimes, detector, scrubber, store } = this.#parts;
     const losses = this.#parts.losses.recent();
     const corrupt = [
       ...new Set([
@@ -62,11 +62,7 @@ export class ReportExchange {
       ]),
     ];
     return {
-      problem: problemOf({
-        isStalled: diskMonitor.problem === 'stalled',
-        isRecovering: !recovery.isInSync,
-        isCorrupt: corrupt.length >= CORRUPT_MAX || scrubber.isIndexCorrupt,
-      }),
+      problem: this.#problem(corrupt.length),
       corrupt: corrupt.slice(0, CORRUPT_MAX),
       ...(losses.length > 0 && { losses }),
       matched: detector?.matched,
@@ -74,6 +70,13 @@ export class ReportExchange {
         ? (scrubber.scrubbedAtMs ?? verifiedTimes.lastScrubOn(peers.self))
         : 0,
     };
+  }
+
+  #problem(corruptPartitions: number): ReplicaProblem | undefined {
+    const { diskMonitor, recovery, scrubber } = this.#parts;
+    if (diskMonitor.problem === 'stalled') return 'disk stalled';
+    if (!recovery.isInSync) return 'recovering';
+    return corruptPartitions >= CORRUPT_MAX || scrubber.isIndexCorrupt ? 'corrupt' : undefined;
   }
 
   reports(readers: ReplicaReaders, nodes: Iterable<string>): Promise<Map<string, VerificationReport>> {
@@ -154,12 +157,4 @@ export class ReportExchange {
       from = last;
     }
   }
-}
-
-function problemOf(
-  node: Record<'isStalled' | 'isRecovering' | 'isCorrupt', boolean>,
-): ReplicaProblem | undefined {
-  if (node.isStalled) return 'disk stalled';
-  if (node.isRecovering) return 'recovering';
-  return node.isCorrupt ? 'corrupt' : undefined;
 }

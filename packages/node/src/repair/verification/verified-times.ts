@@ -161,10 +161,10 @@ export class VerifiedTimes {
    */
   oldestAgeMs(kind: 'verified' | 'scrubbed'): number {
     const timeOf = (entry: Entry) => (kind === 'verified' ? entry.verifiedAtMs : this.#scrubbedAtMs(entry));
-    return Math.max(
-      0,
-      this.#parts.clocks.commonMs() - this.#oldest((entry) => timeOf(entry) || entry.sinceMs),
-    );
+    const nowMs = this.#parts.clocks.commonMs();
+    return this.#entries
+      .values()
+      .reduce((ageMs, entry) => Math.max(ageMs, nowMs - (timeOf(entry) || entry.sinceMs)), 0);
   }
 
   lastScrubOn(node: string): number {
@@ -284,12 +284,6 @@ export class VerifiedTimes {
   #scrubbedAtMs({ replicas, sinceMs }: Entry): number {
     const oldestMs = Math.min(...replicas.map((node) => this.lastScrubOn(node)));
     return oldestMs >= sinceMs ? oldestMs : 0;
-  }
-
-  #oldest(timeOf: (entry: Entry) => number): number {
-    let oldestMs = Number.POSITIVE_INFINITY;
-    for (const entry of this.#entries.values()) oldestMs = Math.min(oldestMs, timeOf(entry));
-    return oldestMs;
   }
 }
 

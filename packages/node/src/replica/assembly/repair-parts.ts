@@ -18,7 +18,7 @@ import { HintedHandoff } from '../../repair/hints/hinted-handoff.ts';
 import { recordCorruptHint } from '../../repair/loss/corrupt-hint.ts';
 import { followPeerLosses } from '../../repair/loss/follow-peer-losses.ts';
 import { LossRecorder } from '../../repair/loss/loss-recorder.ts';
-import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.ts';
+import { MerkleService } from '../../repair/merkle-view/merkle-service.ts';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.ts';
 import { Scrubber } from '../../repair/scrubber.ts';
 import { DeepScans } from '../../repair/verification/local-scans.ts';
@@ -102,7 +102,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     onCorruptRecords: (hint) => recordCorruptHint({ ...parts, losses }, hint),
     onUnreadable: () => tasksOf(runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });
-  parts.peers.fitness.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
+  parts.peers.fitness.hasHintsFor = (nodeId) => hints.counts.pendingFor(nodeId) > 0;
   const fingerprints = settings.reconciliation.intervalMs === 0 ? undefined : changeTracking.fingerprints;
   const detector =
     fingerprints &&
@@ -110,7 +110,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       ...parts,
       fingerprints,
       changedPartitions,
-      status: () => ({ votes: recovery.isInSync, hintsFor: hints.targets, hasFingerprints: true }),
+      status: () => ({ votes: recovery.isInSync, hintsFor: hints.counts.targets, hasFingerprints: true }),
       // In the joint phase of a membership change, new replicas are expected to differ, and copy records by themselves.
       isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
       repair(partition, differing) {
@@ -130,7 +130,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const reportExchange = new ReportExchange({ ...parts, verifiedTimes, detector, scrubber, losses });
   const verifier = new Verifier({ ...parts, reportExchange });
   const trees = new MerkleTrees({ ...parts, options: settings.merkle });
-  const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
+  const merkle = new MerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
     isClosed = true;
     scrubber.close();

@@ -24,7 +24,7 @@ export function historyHandlers({ recorder, losses, peers, hints, copier }: Repl
           to,
           state: shownStateOf(linkTo(fitness.own, to)),
           latencyMs: fitness.roundTripTo(to) ?? null,
-          pendingHints: hints.pendingFor(to),
+          pendingHints: hints.counts.pendingFor(to),
           ...copier.linkTo(to).traffic,
         })),
     }),

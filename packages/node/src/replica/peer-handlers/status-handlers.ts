@@ -91,11 +91,11 @@ export function statusHandlers(
         hasErasers: replica.store.storesErasers || undefined,
         hasFingerprints: fingerprints !== undefined,
         ...(replica.foundingZones.isOwnPending && { isApplyingZones: true }),
-        hintsFor: hints.targets,
+        hintsFor: hints.counts.targets,
         ...(lossDigest !== undefined && { lossDigest }),
         ...(rate.override && { healingRate: rate.override }),
         ...repairPause.announcement,
-        ...(hints.hasPayloads && { hasPayloads: true }),
+        ...(hints.counts.hasPayloads && { hasPayloads: true }),
         ...((view.epoch > 0 || view.standing !== 'member') && {
           membership: epochResponseTo(peers, membership),
         }),

@@ -95,7 +95,10 @@ describe('hinted handoff', () => {
       isUp = true;
       while (store.hintTargets().length > 0) await vi.advanceTimersByTimeAsync(500);
       await handoff.close();
-      expect([new Set(asked.flat()), handoff.pendingFor('n2')]).toEqual([new Set(counters(1, 300)), 0]);
+      expect([new Set(asked.flat()), handoff.counts.pendingFor('n2')]).toEqual([
+        new Set(counters(1, 300)),
+        0,
+      ]);
     },
   );
 
@@ -119,7 +122,7 @@ describe('hinted handoff', () => {
       async give([counter = 0]) {
         if (counter > 1) return;
         await write(2);
-        handoff.noteStored([hintFor('n2', groupOf('p', [frame(2)]))]);
+        handoff.counts.stored([hintFor('n2', groupOf('p', [frame(2)]))]);
       },
     });
     await vi.advanceTimersByTimeAsync(500);

@@ -5,6 +5,8 @@ import { createTRPCClient, httpBatchStreamLink } from '@trpc/client';
 import type { inferRouterOutputs } from '@trpc/server';
 
 export type Responses = inferRouterOutputs<AppRouter>;
+export type Health = Responses['cluster']['health'];
+export type Details = Responses['partitions']['get'];
 
 const TOKEN_KEY = 'mendlog-token';
 /** Keeps the URL of a batch within the 8 KB that proxies accept. */
@@ -37,9 +39,7 @@ const clientOf = (maxItems: number) =>
     ],
   });
 
-const client = clientOf(BATCH_CALLS_MAX);
-
-export const api = () => client;
+export const api = clientOf(BATCH_CALLS_MAX);
 /**
  * The search procedures, unbatched: each search needs its own HTTP request, because closing that is what cancels it.
  */

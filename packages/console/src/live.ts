@@ -10,15 +10,19 @@ export interface Live<Value> {
   readonly refresh: () => void;
 }
 
-export function useIsVisible(): boolean {
-  const [isVisible, setIsVisible] = useState(!document.hidden);
+/** Returns what `read` gave at the last `event`, or at first. */
+export function useEventValue<Value>(target: EventTarget, event: string, read: () => Value): Value {
+  const [value, setValue] = useState(read);
   useEffect(() => {
-    const change = () => setIsVisible(!document.hidden);
-    document.addEventListener('visibilitychange', change);
-    return () => document.removeEventListener('visibilitychange', change);
+    const change = () => setValue(read());
+    target.addEventListener(event, change);
+    return () => target.removeEventListener(event, change);
   }, []);
-  return isVisible;
+  return value;
 }
+
+export const useIsVisible = (): boolean =>
+  useEventValue(document, 'visibilitychange', () => !document.hidden);
 
 export const pause = (ms: number) => new Promise((resolve) => window.setTimeout(resolve, ms));
 

@@ -1,8 +1,7 @@
 /** Describes the losses of data that await an operator. */
-import type { Responses } from './api.ts';
+import type { Health } from './api.ts';
 import { number, time } from './format-numbers-and-times.ts';
 
-type Health = Responses['cluster']['health'];
 export type Loss = NonNullable<Health['losses']>[number];
 
 /** Returns the label to show instead of "equal" for a partition that has or may have lost data, otherwise undefined. */

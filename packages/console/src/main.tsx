@@ -1,13 +1,13 @@
 /** The console's entry point: sign-in, navigation and routing. */
 import { type ComponentChildren, render } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { FirstLog } from './parts/first-log.tsx';
 import { forgetQueries } from './search/form/recent-queries.ts';
 import './style.css';
 import './search/search.css';
 import './healing/healing.css';
-import { api, type Responses, token } from './api.ts';
-import { type Live, pause, useLive } from './live.ts';
+import { api, type Health, token } from './api.ts';
+import { type Live, pause, useEventValue, useLive } from './live.ts';
 import { lossIn } from './losses.ts';
 import { AccessPage } from './pages/access.tsx';
 import { ClusterPage } from './pages/cluster.tsx';
@@ -15,20 +15,15 @@ import { HealingPage } from './pages/healing.tsx';
 import { PartitionPage } from './pages/partition.tsx';
 import { PartitionsPage } from './pages/partitions.tsx';
 import { SearchPage } from './pages/search.tsx';
-import { FailureNote } from './parts/basics.tsx';
+import { Button, FailureNote } from './parts/basics.tsx';
 import { OtherConsoles } from './parts/other-consoles.tsx';
 import { SignIn } from './parts/sign-in.tsx';
-import { fetchGrants, PermissionsProvider, permissionsOf, usePermissions } from './permissions.ts';
+import { fetchGrants, GrantsProvider, usePermissions } from './permissions.ts';
 import { badgeOf } from './problems.ts';
 
 /** Returns the current route, parsed from a URL hash of the form `#/page/name?parameters`. */
 function useRoute(): { readonly path: readonly string[]; readonly parameters: string } {
-  const [hash, setHash] = useState(location.hash);
-  useEffect(() => {
-    const change = () => setHash(location.hash);
-    window.addEventListener('hashchange', change);
-    return () => window.removeEventListener('hashchange', change);
-  }, []);
+  const hash = useEventValue(window, 'hashchange', () => location.hash);
   const [path = '', ...parameters] = hash.replace(/^#\/?/, '').split('?');
   return { path: path.split('/').map(decoded), parameters: parameters.join('?') };
 }
@@ -44,7 +39,7 @@ function fetchHealth() {
   const signal = AbortSignal.timeout(HEALTH_TIMEOUT_MS);
   // The signal ends a batch of calls only if all of them have one.
   const late = pause(HEALTH_TIMEOUT_MS).then(() => Promise.reject(signal.reason));
-  return Promise.race([api().cluster.health.query(undefined, { signal }), late]);
+  return Promise.race([api.cluster.health.query(undefined, { signal }), late]);
 }
 
 /** Each session starts from nothing, so that it shows no data of the one before. */
@@ -60,11 +55,7 @@ function App() {
     setSession({ id: session.id + 1, refusal: why });
   };
   if (session.refusal !== undefined) return <SignIn why={session.refusal} signIn={start} />;
-  const signOut = token.get() !== '' && (
-    <button type="button" class="plain" onClick={() => start('')}>
-      Sign out
-    </button>
-  );
+  const signOut = token.get() !== '' && <Button label="Sign out" onClick={() => start('')} />;
   return <Session key={session.id} signOut={signOut} refuse={refuse} />;
 }
 
@@ -76,7 +67,6 @@ interface SessionProps {
 function Session({ signOut, refuse }: SessionProps) {
   const grants = useLive(fetchGrants, 30_000);
   const health = useLive(fetchHealth, 2000);
-  const permissions = useMemo(() => permissionsOf(grants.value ?? {}), [grants.value]);
   const refusal = [grants.failure, health.failure].find(
     (failure) => failure?.code === 'UNAUTHORIZED' && !failure.details?.hookFailed,
   );
@@ -92,19 +82,13 @@ function Session({ signOut, refuse }: SessionProps) {
       </main>
     );
   return (
-    <PermissionsProvider value={permissions}>
+    <GrantsProvider value={grants.value}>
       <Pages health={health} signOut={signOut} />
-    </PermissionsProvider>
+    </GrantsProvider>
   );
 }
 
-function Pages({
-  health,
-  signOut,
-}: {
-  health: Live<Responses['cluster']['health']>;
-  signOut: ComponentChildren;
-}) {
+function Pages({ health, signOut }: { health: Live<Health>; signOut: ComponentChildren }) {
   const isObserver = usePermissions().cluster('observe');
   const { path, parameters } = useRoute();
   const [page = '', name] = path;

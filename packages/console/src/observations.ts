@@ -10,7 +10,7 @@ const INCIDENTS_MAX = 1000;
 export function useObservations(isNeeded = true): readonly Observation[] {
   const fetchAll = async () => {
     if (!isNeeded) return [];
-    const { incidents } = await api().healing.history.query({
+    const { incidents } = await api.healing.history.query({
       since: Date.now() - RECENT_MS,
       limit: INCIDENTS_MAX,
     });

@@ -17,7 +17,11 @@ export interface Permissions {
   readonly somePartition: (operation: PartitionOperation) => boolean;
 }
 
-export function permissionsOf(grants: Grants): Permissions {
+const Context = createContext<Grants>({});
+export const GrantsProvider = Context.Provider;
+
+export function usePermissions(): Permissions {
+  const grants = useContext(Context);
   return {
     cluster: (operation) => allowsCluster(grants, operation),
     partition: (operation, name) => allowsPartition(grants, operation, name),
@@ -27,10 +31,6 @@ export function permissionsOf(grants: Grants): Permissions {
 
 /** Fetches the current token's grants. Rejects if a token is required but missing, or if it is expired or revoked. */
 export async function fetchGrants(): Promise<Grants> {
-  const { tokens, granted } = await api().tokens.list.query();
+  const { tokens, granted } = await api.tokens.list.query();
   return granted ?? tokens.find((one) => one.id === token.id()) ?? ALL_GRANTS;
 }
-
-const Context = createContext<Permissions>(permissionsOf({}));
-export const PermissionsProvider = Context.Provider;
-export const usePermissions = () => useContext(Context);

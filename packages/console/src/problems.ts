@@ -1,11 +1,9 @@
 /** Turns cluster health into a list of problems, each with a remedy. */
-import type { Responses } from './api.ts';
+import type { Health } from './api.ts';
 import { counted, few, listed, time } from './format-numbers-and-times.ts';
 import type { Incident } from './healing/history/incidents.ts';
 import { lacksOf, type Verification } from './healing/verification/verdict.ts';
 import { withLocalTimes } from './losses.ts';
-
-type Health = Responses['cluster']['health'];
 
 export interface Problem {
   readonly what: string;
@@ -27,7 +25,6 @@ export type Observation = Pick<
 const DISK_WORDS: Readonly<Record<string, string>> = {
   full: 'The disk of {} is full.',
   quota: 'The disk quota of {} is used up.',
-  failing: 'The disk of {} is rejecting writes.',
 };
 
 const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;

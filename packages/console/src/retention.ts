@@ -8,14 +8,13 @@ import {
   type RuleLimits,
   ruleFor,
 } from '@mendlog/core/extensions';
-import { api, type Responses } from './api.ts';
+import { api, type Details } from './api.ts';
 import { bytes, counted, number, period } from './format-numbers-and-times.ts';
 
-type Details = Responses['partitions']['get'];
 type Limits = Retention & RuleLimits;
 
-const rules = async () => (await api().retention.list.query()).rules;
-const tokens = async () => (await api().tokens.list.query()).tokens;
+const rules = async () => (await api.retention.list.query()).rules;
+const tokens = async () => (await api.tokens.list.query()).tokens;
 
 function inWords({ maxAgeMs, maxRecords, maxBytes, maxTotalBytes }: Limits): string {
   return [
@@ -37,11 +36,11 @@ export async function describeRetention({ partitionId, retention }: Details): Pr
 
 /** Returns a sentence for each effect that needs a confirmation. */
 export async function effectsOf(partitionId: string, patch: LimitPatch): Promise<string[]> {
-  const details = await api().partitions.get.query({ partitionId });
+  const details = await api.partitions.get.query({ partitionId });
   const firstId = async (maxAgeMs?: number) => {
     const fromTime = maxAgeMs && new Date(Math.max(0, Date.now() - maxAgeMs)).toISOString();
     const pages = cursorPages((cursor) =>
-      api().records.scan.query({ partitionId, fromTime, cursor, limit: 1 }),
+      api.records.scan.query({ partitionId, fromTime, cursor, limit: 1 }),
     );
     for await (const { records } of pages) if (records[0]) return records[0].id;
     return undefined;

@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { counted } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Action, Card } from '../parts/basics.tsx';
+import { Action, Button, Card } from '../parts/basics.tsx';
 import { ProcessButton } from '../parts/process-button.tsx';
 
 const OUTAGE = ['Keep writing', 'Kill node3', 'wait 5 s'];
@@ -17,7 +17,7 @@ const RECIPES = [
 ];
 
 export function Demo({ pause }: { pause: ComponentChildren }) {
-  const { value, refresh } = useLive(() => api().processes.demo.query(), 5000);
+  const { value, refresh } = useLive(() => api.processes.demo.query(), 5000);
   return value?.isAvailable ? <Controls isWriting={value.isWriting} changed={refresh} pause={pause} /> : null;
 }
 
@@ -30,7 +30,7 @@ function Controls({
   changed: () => void;
   pause: ComponentChildren;
 }) {
-  const { value, refresh } = useLive(() => api().processes.list.query(), 2000);
+  const { value, refresh } = useLive(() => api.processes.list.query(), 2000);
   const running = `${value?.processes.map(({ isRunning }) => isRunning)}`;
   // A message holds only while the same nodes run, and writing has neither started nor stopped.
   const contextOf = (writes: boolean) => `${running} ${writes}`;
@@ -42,11 +42,11 @@ function Controls({
     (action: DemoAction, writes = isWriting) =>
     async () => {
       setMessage(undefined);
-      setMessage({ text: (await api().processes.act.mutate(action)).message, context: contextOf(writes) });
+      setMessage({ text: (await api.processes.act.mutate(action)).message, context: contextOf(writes) });
       changed();
     };
   const dropHints = async () => {
-    const { dropped } = await api().hints.drop.mutate({});
+    const { dropped } = await api.hints.drop.mutate({});
     const text =
       dropped > 0
         ? `Dropped ${counted(dropped, 'hint')}.`
@@ -60,15 +60,12 @@ function Controls({
         <span class="buttons recipes">
           <span class="hint">Steps for</span>
           {RECIPES.map((one) => (
-            <button
+            <Button
               key={one.name}
-              type="button"
-              class="plain"
+              label={one.name}
               aria-pressed={one === recipe}
               onClick={() => setRecipe(one)}
-            >
-              {one.name}
-            </button>
+            />
           ))}
         </span>
       }

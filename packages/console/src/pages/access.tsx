@@ -5,7 +5,8 @@ import { useState } from 'preact/hooks';
 import { api, token as ownToken, type Responses } from '../api.ts';
 import { counted, DAY_MS, few, time } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Action, Card, Dialog, FailureNote, Form, Input, Table, Time } from '../parts/basics.tsx';
+import { Action, Button, Card, Dialog, FailureNote, Form, Input, Table, Time } from '../parts/basics.tsx';
+import { toggled } from '../search/address.ts';
 import { daysIn } from '../typed-numbers.ts';
 
 type Token = Responses['tokens']['list']['tokens'][number];
@@ -13,7 +14,7 @@ type Token = Responses['tokens']['list']['tokens'][number];
 const LIFETIME_MS_MAX = 3650 * DAY_MS;
 
 export function AccessPage() {
-  const tokens = useLive(() => api().tokens.list.query(), 5000);
+  const tokens = useLive(() => api.tokens.list.query(), 5000);
   const [isCreating, setIsCreating] = useState(false);
   const [revoking, setRevoking] = useState<Token>();
   const all = tokens.value?.tokens ?? [];
@@ -59,9 +60,7 @@ export function AccessPage() {
               <td>{token.state}</td>
               <td>
                 {token.state === 'valid' && (
-                  <button type="button" class="danger" onClick={() => setRevoking(token)}>
-                    Revoke {token.name}
-                  </button>
+                  <Button label={`Revoke ${token.name}`} kind="danger" onClick={() => setRevoking(token)} />
                 )}
               </td>
             </tr>
@@ -96,7 +95,7 @@ function RevokeDialog({ token, all, onClose }: DialogProps & { token: Token }) {
   const [unconfirmed, setUnconfirmed] = useState<readonly string[]>();
   const issued = descendantsOf(token, all).map(({ name }) => name);
   const revoke = async () => {
-    const revoked = await api().tokens.revoke.mutate({ id: token.id });
+    const revoked = await api.tokens.revoke.mutate({ id: token.id });
     if (revoked.unconfirmed) setUnconfirmed(revoked.unconfirmed);
     else onClose();
   };
@@ -141,26 +140,22 @@ function CreateDialog({ all, onClose }: DialogProps) {
   const [partitions, setPartitions] = useState('*');
   const [days, setDays] = useState('');
   const [prefix, setPrefix] = useState('');
-  const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set(['read']));
+  const [chosen, setChosen] = useState(['read']);
   const [created, setCreated] = useState<Responses['tokens']['create']>();
-  const toggle = (what: string) => {
-    const after = new Set(chosen);
-    if (!after.delete(what)) after.add(what);
-    setChosen(after);
-  };
+  const toggle = (operation: string) => setChosen(toggled(chosen, operation));
   const create = async () => {
     const patterns = partitions.split(/[\s,]+/).filter((pattern) => pattern !== '');
     const grants = Object.fromEntries(
-      PARTITION_OPERATIONS.filter((one) => chosen.has(one)).map((one) => [one, patterns]),
+      PARTITION_OPERATIONS.filter((one) => chosen.includes(one)).map((one) => [one, patterns]),
     );
     const lifetimeMs = daysIn(days, 'The lifetime');
     if (lifetimeMs && Date.now() + lifetimeMs > lastMs)
       throw new MendlogError('BAD_REQUEST', `The token must expire by ${time(lastMs)}.`);
-    const response = await api().tokens.create.mutate({
+    const response = await api.tokens.create.mutate({
       name,
       ...grants,
-      ...(chosen.has('observe') ? { observe: true } : {}),
-      ...(chosen.has('operate') ? { operate: true } : {}),
+      ...(chosen.includes('observe') ? { observe: true } : {}),
+      ...(chosen.includes('operate') ? { operate: true } : {}),
       ...(prefix === '' ? {} : { prefix }),
       ...(lifetimeMs && { expiresAt: Date.now() + lifetimeMs }),
     });
@@ -188,7 +183,11 @@ function CreateDialog({ all, onClose }: DialogProps) {
           <legend>Permissions</legend>
           {[...PARTITION_OPERATIONS, ...CLUSTER_OPERATIONS].map((operation) => (
             <label key={operation} class="choice">
-              <input type="checkbox" checked={chosen.has(operation)} onChange={() => toggle(operation)} />
+              <input
+                type="checkbox"
+                checked={chosen.includes(operation)}
+                onChange={() => toggle(operation)}
+              />
               {operation}
             </label>
           ))}
@@ -214,7 +213,7 @@ function CreateDialog({ all, onClose }: DialogProps) {
             label="Create"
             type="submit"
             run={create}
-            isOff={name === '' || chosen.size === 0}
+            isOff={name === '' || chosen.length === 0}
             context={JSON.stringify([name, partitions, prefix, days, ...chosen])}
           />
         </div>

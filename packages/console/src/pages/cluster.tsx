@@ -1,6 +1,7 @@
 /** The Cluster page: current problems, node status and recent metrics. */
-import { api, type Responses } from '../api.ts';
+import { api, type Health, type Responses } from '../api.ts';
 import { bytes, duration, number } from '../format-numbers-and-times.ts';
+import type { NodeHealth } from '../healing/network/links.ts';
 import { useVerification } from '../healing/verification/use-verification.ts';
 import { useLive } from '../live.ts';
 import { useObservations } from '../observations.ts';
@@ -12,7 +13,6 @@ import { ProcessButton } from '../parts/process-button.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
 
-type Health = Responses['cluster']['health'];
 type History = Responses['cluster']['history'];
 type Process = Responses['processes']['list']['processes'][number];
 type Point = History['nodes'][number]['points'][number];
@@ -29,8 +29,8 @@ const PLOTS: readonly { title: string; unit: string; measure: (point: Point, sec
 
 /** `isStale` means that the health could not be fetched again, and is the last one known. */
 export function ClusterPage({ health, isStale }: { health: Health; isStale: boolean }) {
-  const history = useLive(() => api().cluster.history.query(), 5000);
-  const supervised = useLive(() => api().processes.list.query(), 1000);
+  const { value: history, failure } = useLive(() => api.cluster.history.query(), 5000);
+  const supervised = useLive(() => api.processes.list.query(), 1000);
   const { found, verdict } = useVerification(health);
   const observations = useObservations();
   const processes = new Map((supervised.value?.processes ?? []).map((process) => [process.node, process]));
@@ -39,7 +39,7 @@ export function ClusterPage({ health, isStale }: { health: Health; isStale: bool
       {!isStale && <ProblemNotes problems={problemsOf(health, found, observations)} verdict={verdict} />}
       <Move />
       <Card title={isStale ? 'Nodes, as last seen' : 'Nodes'}>
-        <Nodes health={health} history={history.value} processes={processes} changed={supervised.refresh} />
+        <Nodes health={health} history={history} processes={processes} changed={supervised.refresh} />
         {health.nodes.length === 0 && (
           <p class="note">This node lists the nodes only while a majority of them can confirm your token.</p>
         )}
@@ -52,14 +52,11 @@ export function ClusterPage({ health, isStale }: { health: Health; isStale: bool
       </Card>
       <Card
         title="Last ten minutes"
-        aside={<Legend names={(history.value?.nodes ?? []).map(({ node }) => node)} />}
+        aside={<Legend names={(history?.nodes ?? []).map(({ node }) => node)} />}
       >
-        <FailureNote failure={history.value === undefined ? history.failure : undefined} />
+        <FailureNote failure={history === undefined ? failure : undefined} />
         <div class="plots">
-          {history.value &&
-            PLOTS.map((plot) => (
-              <HistoryPlot key={plot.title} {...plot} history={history.value as History} />
-            ))}
+          {history && PLOTS.map((plot) => <HistoryPlot key={plot.title} {...plot} history={history} />)}
         </div>
       </Card>
     </>
@@ -91,21 +88,19 @@ function Nodes({ health, history, processes, changed }: NodesProps) {
         'Address',
       ]}
     >
-      {health.nodes.map(({ id, url, status, refusal, partitions, records }) => {
-        const own = history?.nodes.find(({ node }) => node === id);
+      {health.nodes.map((node) => {
+        const { id, url, partitions, records } = node;
+        const process = processes.get(id);
+        const own = history?.nodes.find((one) => one.node === id);
         return (
           <tr key={id}>
             <th scope="row">{id}</th>
             <td>
-              <State isUp={status === 'UP'} isRefused={refusal !== undefined} process={processes.get(id)} />
+              <State node={node} process={process} />
             </td>
             {isControlled && (
               <td>
-                <ProcessButton
-                  node={id}
-                  isRunning={processes.get(id)?.isRunning ?? false}
-                  changed={changed}
-                />
+                <ProcessButton node={id} isRunning={process?.isRunning ?? false} changed={changed} />
               </td>
             )}
             <td class="number">{partitions === undefined ? '' : number(partitions)}</td>
@@ -125,20 +120,11 @@ function Nodes({ health, history, processes, changed }: NodesProps) {
   );
 }
 
-function State({
-  isUp,
-  isRefused,
-  process,
-}: {
-  isUp: boolean;
-  isRefused: boolean;
-  process: Process | undefined;
-}) {
-  if (isUp) return <span class="state up">up</span>;
+function State({ node, process }: { node: NodeHealth; process: Process | undefined }) {
+  if (node.status === 'UP') return <span class="state up">up</span>;
   if (process?.isStarting) return <span class="state">starting</span>;
-  return (
-    <span class="state down">{isRefused ? 'refused' : process?.isRunning ? 'not responding' : 'down'}</span>
-  );
+  if (node.refusal !== undefined) return <span class="state down">refused</span>;
+  return <span class="state down">{process?.isRunning ? 'not responding' : 'down'}</span>;
 }
 
 function HistoryPlot({ title, unit, measure, history }: (typeof PLOTS)[number] & { history: History }) {

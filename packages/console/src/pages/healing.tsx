@@ -1,10 +1,9 @@
 /** The Healing page: whether the replicas are equal, what happened to them, and what is being repaired. */
 import { useEffect, useState } from 'preact/hooks';
-import type { Responses } from '../api.ts';
+import { api, type Health } from '../api.ts';
 import { Demo } from '../healing/demo.tsx';
 import { Timeline } from '../healing/history/timeline.tsx';
 import { Jobs } from '../healing/jobs/jobs.tsx';
-import { PauseRepair } from '../healing/jobs/pause-repair.tsx';
 import { Network } from '../healing/network/network.tsx';
 import type { Subject } from '../healing/trees/comparison.ts';
 import { Trees } from '../healing/trees/trees.tsx';
@@ -13,12 +12,13 @@ import { useVerification } from '../healing/verification/use-verification.ts';
 import { lossVerdictOf } from '../healing/verification/verdict.ts';
 import { VerificationTable } from '../healing/verification/verification-table.tsx';
 import { useObservations } from '../observations.ts';
+import { Action } from '../parts/basics.tsx';
 import { ProblemNotes } from '../parts/problem-notes.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
 
 interface HealingProps {
-  readonly health: Responses['cluster']['health'];
+  readonly health: Health;
   readonly refreshHealth: () => void;
   readonly parameters: string;
 }
@@ -37,7 +37,10 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
     if (partitionId) setRequested({ partitionId });
   }, [parameters]);
 
-  const pause = may.cluster('operate') && <PauseRepair isPaused={isPaused} changed={refreshHealth} />;
+  const togglePause = () => api.jobs[isPaused ? 'resume' : 'pause'].mutate({}).then(refreshHealth);
+  const pause = may.cluster('operate') && (
+    <Action label={isPaused ? 'Resume repair' : 'Pause repair'} run={togglePause} />
+  );
   const observations = useObservations(down.length > 0);
   const obstacles = problemsOf(health, undefined, observations).filter(
     ({ isLoss, isSevere, delaysRepair, isOutage }) => !isLoss && (isSevere || delaysRepair || isOutage),

@@ -1,11 +1,11 @@
 /** The page of one partition: its options, administrative actions and records. */
 import { MendlogError } from '@mendlog/core';
 import { useState } from 'preact/hooks';
-import { api, type Responses } from '../api.ts';
+import { api, type Details } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { PartitionVerification } from '../healing/verification/verification-table.tsx';
 import { useLive } from '../live.ts';
-import { Action, Card, Dialog, FailureNote, Input } from '../parts/basics.tsx';
+import { Action, Button, Card, Dialog, FailureNote, Input } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
@@ -13,12 +13,10 @@ import { describeRetention } from '../retention.ts';
 import { countIn } from '../typed-numbers.ts';
 import { Records } from './records.tsx';
 
-type Details = Responses['partitions']['get'];
-
 export function PartitionPage({ name, loss }: { name: string; loss: string | undefined }) {
   const may = usePermissions();
   const details = useLive(async () => {
-    const found = await api().partitions.get.query({ partitionId: name });
+    const found = await api.partitions.get.query({ partitionId: name });
     return { ...found, kept: await describeRetention(found).catch(() => 'unknown') };
   }, 3000);
   const [open, setOpen] = useState<'options' | 'trim' | 'drop'>();
@@ -40,15 +38,9 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
           value &&
           may.partition('administer', name) && (
             <span class="buttons">
-              <button type="button" class="plain" onClick={() => setOpen('options')}>
-                Options
-              </button>
-              <button type="button" class="plain" onClick={() => setOpen('trim')}>
-                Trim
-              </button>
-              <button type="button" class="danger" onClick={() => setOpen('drop')}>
-                Drop
-              </button>
+              <Button label="Options" onClick={() => setOpen('options')} />
+              <Button label="Trim" onClick={() => setOpen('trim')} />
+              <Button label="Drop" kind="danger" onClick={() => setOpen('drop')} />
             </span>
           )
         }
@@ -107,7 +99,7 @@ function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
   const trim = async () => {
     const last = countIn(to, 'The last id') ?? 0;
     if (last > head) throw new MendlogError('BAD_REQUEST', `The last id must be at most ${head}.`);
-    await api().partitions.trim.mutate({ partitionId, to: last });
+    await api.partitions.trim.mutate({ partitionId, to: last });
     onClose();
   };
   return (
@@ -131,7 +123,7 @@ function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
 function DropDialog({ details: { partitionId, records }, onClose }: ChangeProps) {
   const [typed, setTyped] = useState('');
   const drop = async () => {
-    await api().partitions.drop.mutate({ partitionId });
+    await api.partitions.drop.mutate({ partitionId });
     onClose();
     location.hash = '#/partitions';
   };

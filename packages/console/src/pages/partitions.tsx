@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { type Loss, lossIn } from '../losses.ts';
-import { Card, FailureNote, Input, LastTime, Table } from '../parts/basics.tsx';
+import { Button, Card, FailureNote, Input, LastTime, Table } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
 import { useQuery } from '../search/use-query.ts';
@@ -40,12 +40,12 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
   const [wanted, setWanted] = useState('');
   const [column, setColumn] = useState<Column>('partitionId');
   const [isCreating, setIsCreating] = useState(false);
-  const { value: partitions, failure } = useByName((page) => api().partitions.list.query(page), 2000);
+  const { value: partitions, failure } = useByName((page) => api.partitions.list.query(page), 2000);
   const { value: stored } = useByName(
-    may.cluster('observe') ? (page) => api().cluster.disks.query(page) : undefined,
+    may.cluster('observe') ? (page) => api.cluster.disks.query(page) : undefined,
     5000,
   );
-  const { value: times } = useByName((page) => api().proof.status.query({ ...page, order: 'name' }), 5000);
+  const { value: times } = useByName((page) => api.proof.status.query({ ...page, order: 'name' }), 5000);
   const found = [...(partitions?.values() ?? [])]
     .map((totals) => ({ ...totals, storedBytes: stored?.get(totals.partitionId)?.storedBytes ?? 0 }))
     .filter(({ partitionId }) => partitionId.toLowerCase().includes(wanted.toLowerCase()));
@@ -63,9 +63,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
       class={name === 'partitionId' ? '' : 'number'}
       aria-sort={column === name ? (name === 'partitionId' ? 'ascending' : 'descending') : undefined}
     >
-      <button type="button" class="sort" onClick={() => setColumn(name)}>
-        {text}
-      </button>
+      <Button label={text} kind="sort" onClick={() => setColumn(name)} />
     </th>
   );
   return (

@@ -3,7 +3,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
-import { Card, FailureNote, Input } from '../parts/basics.tsx';
+import { Button, Card, FailureNote, Input } from '../parts/basics.tsx';
 import { useFeed } from '../records/feed.ts';
 import { FeedView } from '../records/feed-view.tsx';
 import { checkFilter, withTerm } from '../records/filter.ts';
@@ -56,9 +56,7 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
         <span class="buttons">
           <a href={hashOf({ partition, query: q })}>Explore</a>
           {until === undefined && (
-            <button type="button" class="plain" onClick={() => setIsPaused(!isPaused)}>
-              {isPaused ? 'Resume' : 'Pause'}
-            </button>
+            <Button label={isPaused ? 'Resume' : 'Pause'} onClick={() => setIsPaused(!isPaused)} />
           )}
         </span>
       }
@@ -113,7 +111,7 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
 
 function KeyLookup({ partition, name }: { partition: string; name: string }) {
   const found = useLive(
-    () => api().records.get.query({ partitionId: partition, key: name }),
+    () => api.records.get.query({ partitionId: partition, key: name }),
     2000,
     `${partition} ${name}`,
   );

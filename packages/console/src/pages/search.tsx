@@ -3,7 +3,7 @@ import { toMendlogError } from '@mendlog/core';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../failure.ts';
 import { counted } from '../format-numbers-and-times.ts';
-import { Card } from '../parts/basics.tsx';
+import { Button, Card } from '../parts/basics.tsx';
 import { FirstLog } from '../parts/first-log.tsx';
 import { type Address, addressIn, hashOf, rangeFailure, scopeOf, toggled } from '../search/address.ts';
 import { countBuckets } from '../search/charts/buckets.ts';
@@ -108,14 +108,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
             aside={
               <span class="buttons">
                 <DownloadRecords search={search} />
-                <button
-                  type="button"
-                  class="plain"
-                  aria-pressed={isFollowing}
-                  onClick={() => follow(!isFollowing)}
-                >
-                  Follow
-                </button>
+                <Button label="Follow" aria-pressed={isFollowing} onClick={() => follow(!isFollowing)} />
               </span>
             }
           >

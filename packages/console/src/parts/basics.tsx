@@ -1,5 +1,5 @@
 /** Small shared components. */
-import type { ComponentChildren, VNode } from 'preact';
+import type { ComponentChildren, ComponentProps, VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Failure, failureOf } from '../failure.ts';
 import { time } from '../format-numbers-and-times.ts';
@@ -74,15 +74,12 @@ export function FailureNote({ failure }: { failure: Failure | undefined }) {
   );
 }
 
-export function Card({
-  title,
-  children,
-  aside,
-}: {
-  title: string;
-  children: ComponentChildren;
-  aside?: ComponentChildren;
-}) {
+interface TitledProps {
+  readonly title: string;
+  readonly children: ComponentChildren;
+}
+
+export function Card({ title, children, aside }: TitledProps & { aside?: ComponentChildren }) {
   return (
     <section class="card">
       <header>
@@ -91,6 +88,19 @@ export function Card({
       </header>
       {children}
     </section>
+  );
+}
+
+type ButtonProps = ComponentProps<'button'> & {
+  readonly label: string;
+  readonly kind?: 'plain' | 'plain older' | 'danger' | 'bare' | 'sort';
+};
+
+export function Button({ label, kind = 'plain', ...attributes }: ButtonProps) {
+  return (
+    <button type="button" class={kind} {...attributes}>
+      {label}
+    </button>
   );
 }
 
@@ -121,17 +131,16 @@ export function Action({ label, run, kind = 'plain', isOff = false, type = 'butt
   };
   return (
     <>
-      <button
+      <Button
+        label={label}
         type={type}
-        class={kind}
+        kind={kind}
         disabled={isOff}
         // A disabled button would lose the keyboard focus.
         aria-disabled={state.isBusy}
         aria-busy={state.isBusy}
         onClick={press}
-      >
-        {label}
-      </button>
+      />
       {state.failure && (
         <span class="failure" role="alert">
           {state.failure.message}
@@ -142,24 +151,14 @@ export function Action({ label, run, kind = 'plain', isOff = false, type = 'butt
 }
 
 /** A modal dialog. */
-export function Dialog({
-  title,
-  onClose,
-  children,
-}: {
-  title: string;
-  onClose: () => void;
-  children: ComponentChildren;
-}) {
+export function Dialog({ title, onClose, children }: TitledProps & { onClose: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   return (
     <dialog ref={dialog} onClose={onClose} aria-label={title}>
       <header>
         <h2>{title}</h2>
-        <button type="button" class="plain" onClick={() => dialog.current?.close()}>
-          Close
-        </button>
+        <Button label="Close" onClick={() => dialog.current?.close()} />
       </header>
       {children}
     </dialog>

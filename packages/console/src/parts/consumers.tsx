@@ -5,7 +5,7 @@ import { useLive } from '../live.ts';
 import { Card, FailureNote, Table } from './basics.tsx';
 
 export function Consumers({ partition }: { partition: string }) {
-  const list = () => api().consumers.list.query({ partitionId: partition, limit: 1000 });
+  const list = () => api.consumers.list.query({ partitionId: partition, limit: 1000 });
   const { value, failure } = useLive(list, 5000, partition);
   if (value === undefined || value.consumers.length === 0) return null;
   return (

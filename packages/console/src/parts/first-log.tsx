@@ -9,7 +9,7 @@ const CHECK_MS = 2000;
 export function FirstLog({ onArrival }: { onArrival?: () => void }) {
   const [isEmpty, setIsEmpty] = useState<boolean>();
   const { value } = useQuery(
-    () => api().partitions.list.query({ limit: 1 }),
+    () => api.partitions.list.query({ limit: 1 }),
     [],
     isEmpty ? CHECK_MS : undefined,
   );

@@ -5,7 +5,7 @@ import { useLive } from '../live.ts';
 import { Card } from './basics.tsx';
 
 export function Move() {
-  const { value } = useLive(() => api().membership.status.query(), 2000);
+  const { value } = useLive(() => api.membership.status.query(), 2000);
   const { nodes = [], change } = value ?? {};
   const changing = nodes.filter(({ role }) => role !== 'member');
   if (change === undefined && changing.length === 0) return null;

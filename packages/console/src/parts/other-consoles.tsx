@@ -1,11 +1,11 @@
 /** Links to the consoles of the other nodes, for when the server of this page stops responding. */
-import { api, type Responses } from '../api.ts';
+import { api, type Health } from '../api.ts';
 import type { Failure } from '../failure.ts';
 import { useLive } from '../live.ts';
 
 interface OtherConsolesProps {
   /** The last known health. */
-  readonly health: Responses['cluster']['health'] | undefined;
+  readonly health: Health | undefined;
   readonly failure: Failure | undefined;
 }
 
@@ -15,7 +15,7 @@ const originOf = (url: string) => new URL(url).origin.replace('//localhost', '//
 
 export function OtherConsoles({ health, failure }: OtherConsolesProps) {
   // The layout is fetched while the server still responds. Unlike the health, it lists the nodes for every token.
-  const layout = useLive(() => api().cluster.layout.query(), 30_000).value;
+  const layout = useLive(() => api.cluster.layout.query(), 30_000).value;
   if (!SERVER_GONE.includes(failure?.code ?? '')) return null;
   const others = (layout?.nodes ?? []).filter(
     ({ url }) => /^https?:/.test(url) && originOf(url) !== originOf(location.href),

@@ -1,12 +1,10 @@
 /** Creates a partition, or changes the options of one. */
 import { useState } from 'preact/hooks';
-import { api, type Responses } from '../api.ts';
+import { api, type Details } from '../api.ts';
 import { DAY_MS } from '../format-numbers-and-times.ts';
 import { effectsOf } from '../retention.ts';
 import { countIn, daysIn } from '../typed-numbers.ts';
 import { Action, Choice, Dialog, Form, Input } from './basics.tsx';
-
-type Details = Responses['partitions']['get'];
 
 const LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;
 const DEFAULT_LEVEL = 'cluster default';
@@ -39,7 +37,7 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
   const create = async () => {
     const retention = { maxAgeMs: daysIn(days, DAYS), maxRecords: countIn(records, RECORDS) };
     const isLimited = (retention.maxAgeMs ?? retention.maxRecords) !== undefined;
-    await api().partitions.create.mutate({ partitionId, consistency, ...(isLimited && { retention }) });
+    await api.partitions.create.mutate({ partitionId, consistency, ...(isLimited && { retention }) });
     onClose();
   };
   // Only what was edited is sent, because somebody else may have changed the other options meanwhile.
@@ -51,7 +49,7 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
     const found = effects.length > 0 ? [] : await effectsOf(partitionId, retention);
     if (found.length > 0) return setEffects(found);
     const edited = level !== opened.level && { consistency: consistency ?? null };
-    await api().partitions.update.mutate({ partitionId, retention, ...edited });
+    await api.partitions.update.mutate({ partitionId, retention, ...edited });
     onClose();
   };
   return (

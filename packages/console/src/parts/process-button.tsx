@@ -11,16 +11,7 @@ export function ProcessButton({
   isRunning: boolean;
   changed: () => void;
 }) {
-  const change = async () => {
-    const { kill, start } = api().processes;
-    await (isRunning ? kill : start).mutate({ node });
-    changed();
-  };
-  return (
-    <Action
-      label={isRunning ? `Kill ${node}` : `Start ${node}`}
-      kind={isRunning ? 'danger' : 'plain'}
-      run={change}
-    />
-  );
+  const run = () => api.processes[isRunning ? 'kill' : 'start'].mutate({ node }).then(changed);
+  if (isRunning) return <Action label={`Kill ${node}`} kind="danger" run={run} />;
+  return <Action label={`Start ${node}`} run={run} />;
 }

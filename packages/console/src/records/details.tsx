@@ -1,5 +1,6 @@
 /** The parts of an opened record: its fields, and its stored text. */
 import { fieldEquals } from '@mendlog/query';
+import { Button } from '../parts/basics.tsx';
 import { traceLink } from '../search/trace.ts';
 import { type Highlighter, type Piece, piecesOf, visible } from './highlight.ts';
 import type { Entry } from './list.ts';
@@ -42,15 +43,12 @@ export function Filters({ field: { name, type, text }, onFilter }: FiltersProps)
   return (
     <span class="filters">
       {[term, `NOT ${term}`].map((added) => (
-        <button
-          type="button"
-          class="plain"
+        <Button
+          label={added === term ? '+' : '−'}
           title={`Filter by ${added}`}
           aria-label={`Filter by ${added}`}
           onClick={() => onFilter(added)}
-        >
-          {added === term ? '+' : '−'}
-        </button>
+        />
       ))}
     </span>
   );

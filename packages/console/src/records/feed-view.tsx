@@ -1,5 +1,6 @@
 /** A feed's rows, with notes on what the list leaves out. */
 import { number } from '../format-numbers-and-times.ts';
+import { Button } from '../parts/basics.tsx';
 import type { Feed } from './feed.ts';
 import { type RowOptions, Rows } from './rows.tsx';
 
@@ -38,9 +39,7 @@ export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...o
       {hasNewer && (
         <p class="note buttons">
           Newer records were unloaded to save memory.
-          <button type="button" class="plain" onClick={onReload}>
-            Back to the newest
-          </button>
+          <Button label="Back to the newest" onClick={onReload} />
         </p>
       )}
       {late.length > 0 && (
@@ -52,9 +51,7 @@ export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...o
       <Rows records={records} {...options} />
       {hasOlder && (
         // Not `disabled`, which would take the keyboard focus away.
-        <button type="button" class="plain older" aria-disabled={isLoading} onClick={loadOlder}>
-          Load older ones
-        </button>
+        <Button label="Load older ones" kind="plain older" aria-disabled={isLoading} onClick={loadOlder} />
       )}
     </>
   );

@@ -55,13 +55,8 @@ export function lineOf(text: string, fields: readonly Field[], highlighter: High
   pieces.push(
     ...piecesOf(text.slice(fields.at(-1)?.end), highlighter(), fields.length > 0 ? 'syntax' : 'plain'),
   );
-  const before = pieces.slice(
-    0,
-    Math.max(
-      0,
-      pieces.findIndex(({ kind }) => kind === 'match'),
-    ),
-  );
+  const firstMatch = pieces.findIndex(({ kind }) => kind === 'match');
+  const before = pieces.slice(0, Math.max(0, firstMatch));
   const matchAt = before.reduce((chars, piece) => chars + piece.text.length, 0);
   const from = text.length > LINE_CHARS && matchAt > LINE_CHARS - LEAD_CHARS ? matchAt - LEAD_CHARS : 0;
   let at = -from;

@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { instant } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Dialog, FailureNote } from '../parts/basics.tsx';
+import { Button, Dialog, FailureNote } from '../parts/basics.tsx';
 import { Fields, Stored, Text } from './details.tsx';
 import { type Highlighter, highlighterOf, lineOf, visible } from './highlight.ts';
 import { type Entry, keyOf } from './list.ts';
@@ -83,11 +83,7 @@ function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) 
             <Fields fields={fieldsOf(valueIn(record))} highlighter={highlighter} onFilter={onFilter} />
             <Stored record={record} />
             <p class="buttons hint">
-              {onSurround && (
-                <button type="button" class="plain" onClick={() => onSurround(record)}>
-                  Surrounding lines
-                </button>
-              )}
+              {onSurround && <Button label="Surrounding lines" onClick={() => onSurround(record)} />}
               <span>
                 Version {version} of <a href={`#/partitions/${partitionId}`}>{partitionId}</a>, arrived{' '}
                 {instant(timeMs)}
@@ -100,22 +96,18 @@ function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) 
   );
 }
 
-export function Surroundings({
-  centre,
-  terms,
-  consistency,
-  onClose,
-}: {
-  consistency?: 'ONE' | undefined;
-  centre: Entry;
-  terms: RowOptions['terms'];
-  onClose: () => void;
-}) {
+interface SurroundingsProps extends Pick<RowOptions, 'terms'> {
+  readonly centre: Entry;
+  readonly consistency?: 'ONE' | undefined;
+  readonly onClose: () => void;
+}
+
+export function Surroundings({ centre, terms, consistency, onClose }: SurroundingsProps) {
   const { partitionId, id, version } = centre;
   const [count, setCount] = useState(AROUND);
   const { value, failure } = useLive(
     async () => {
-      const { scan } = api().records;
+      const { scan } = api.records;
       const limit = count + 1;
       const [newer, older] = await Promise.all([
         scan.query({ partitionId, consistency, limit, from: version }),
@@ -141,9 +133,7 @@ export function Surroundings({
         <Rows records={value?.records ?? []} terms={terms} centre={centre} />
       </div>
       {value?.hasMore && count < AROUND_MAX && (
-        <button type="button" class="plain" onClick={() => setCount(count * 5)}>
-          Show more
-        </button>
+        <Button label="Show more" onClick={() => setCount(count * 5)} />
       )}
     </Dialog>
   );

@@ -14,7 +14,7 @@ export function scanSource(partitionId: string, toTime: number | undefined): Sou
     async page({ next, last }) {
       try {
         const to = next ?? last?.version;
-        const page = await api().records.scan.query({ partitionId, reverse: true, limit: PAGE, to, toTime });
+        const page = await api.records.scan.query({ partitionId, reverse: true, limit: PAGE, to, toTime });
         return { records: page.records.map((record) => ({ ...record, partitionId })), next: page.next };
       } catch (thrown) {
         // A partition does not exist until its first write.

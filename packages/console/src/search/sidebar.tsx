@@ -1,7 +1,7 @@
 /** The fields of the matching records, each with its most frequent values. */
 import { useState } from 'preact/hooks';
 import { number, short } from '../format-numbers-and-times.ts';
-import { FailureNote } from '../parts/basics.tsx';
+import { Button, FailureNote } from '../parts/basics.tsx';
 import { Filters } from '../records/details.tsx';
 import { excerpt } from '../records/highlight.ts';
 import { type Address, hashOf, toggled } from './address.ts';
@@ -38,32 +38,28 @@ export function Sidebar({ fields, onColumn, ...shared }: SidebarProps) {
     .filter((name) => name.toLowerCase().includes(typed.toLowerCase()))
     .sort((a, b) => FIXED.indexOf(b) - FIXED.indexOf(a));
   if (isSampled && typed !== '' && !names.includes(typed)) matching.push(typed);
-  const item = (name: string) => {
-    return (
-      <li key={name}>
-        <div class="field">
-          <button
-            type="button"
-            class="bare"
-            aria-expanded={opened.includes(name)}
-            onClick={() => setOpened(toggled(opened, name).slice(-OPEN_MAX))}
-          >
-            {excerpt(name)}
-          </button>
+  const item = (name: string) => (
+    <li key={name}>
+      <div class="field">
+        <Button
+          label={excerpt(name)}
+          kind="bare"
+          aria-expanded={opened.includes(name)}
+          onClick={() => setOpened(toggled(opened, name).slice(-OPEN_MAX))}
+        />
 
-          <input
-            type="checkbox"
-            title="Show as a column"
-            aria-label={`Show ${name} as a column`}
-            disabled={FIXED.includes(name)}
-            checked={FIXED.includes(name) || columns.includes(name)}
-            onChange={() => onColumn(name)}
-          />
-        </div>
-        {opened.includes(name) && <Values name={name} {...shared} />}
-      </li>
-    );
-  };
+        <input
+          type="checkbox"
+          title="Show as a column"
+          aria-label={`Show ${name} as a column`}
+          disabled={FIXED.includes(name)}
+          checked={FIXED.includes(name) || columns.includes(name)}
+          onChange={() => onColumn(name)}
+        />
+      </div>
+      {opened.includes(name) && <Values name={name} {...shared} />}
+    </li>
+  );
   return (
     <details
       class="card sidebar"

@@ -4,7 +4,7 @@ import { api } from '../../api.ts';
 import { bytes, counted, instant, number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
 import type { Loss } from '../../losses.ts';
-import { Card, FailureNote, Time } from '../../parts/basics.tsx';
+import { Button, Card, FailureNote, Time } from '../../parts/basics.tsx';
 import { LossExtent } from '../loss/loss-notice.tsx';
 import { type Incident, minorOf, outcomeOf, outstandingOf, placed, workOf } from './incidents.ts';
 
@@ -14,7 +14,7 @@ const INCIDENTS_MAX = 1000;
 export function Timeline({ losses }: { losses: readonly Loss[] }) {
   const [limit, setLimit] = useState(INCIDENTS_FIRST);
   const { value, failure, refresh } = useLive(
-    () => api().healing.history.query({ limit }),
+    () => api.healing.history.query({ limit }),
     limit === INCIDENTS_FIRST ? 2000 : 10_000,
   );
   const showOlder = () => {
@@ -29,9 +29,10 @@ export function Timeline({ losses }: { losses: readonly Loss[] }) {
       title="History"
       aside={
         minor.size > 0 && (
-          <button type="button" class="plain" onClick={() => setShowsMinor(!showsMinor)}>
-            {showsMinor ? 'Hide' : 'Show'} {counted(minor.size, 'minor incident')}
-          </button>
+          <Button
+            label={`${showsMinor ? 'Hide' : 'Show'} ${counted(minor.size, 'minor incident')}`}
+            onClick={() => setShowsMinor(!showsMinor)}
+          />
         )
       }
     >
@@ -48,9 +49,7 @@ export function Timeline({ losses }: { losses: readonly Loss[] }) {
         ))}
       </ol>
       {value?.hasMore && limit < INCIDENTS_MAX && (
-        <button type="button" class="plain older" onClick={showOlder}>
-          Show older incidents
-        </button>
+        <Button label="Show older incidents" kind="plain older" onClick={showOlder} />
       )}
       {value && value.warnings.length > 0 && <p class="hint">{value.warnings.join(' ')}</p>}
       {value?.isFiltered && value.incidents.length > 0 && (
@@ -71,9 +70,12 @@ function IncidentItem({ incident, losses }: { incident: Incident; losses: readon
         <Time at={incident.startedAt} />
         <span class={`badge ${tone}`}>{text}</span>
         {incident.entries.length > 0 && (
-          <button type="button" class="bare" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
-            {counted(incident.entries.length, 'step')}
-          </button>
+          <Button
+            label={counted(incident.entries.length, 'step')}
+            kind="bare"
+            aria-expanded={isOpen}
+            onClick={() => setIsOpen(!isOpen)}
+          />
         )}
       </div>
       <p>{summary}</p>

@@ -5,7 +5,7 @@ import { api } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
 import { type Loss, lossIn, withLocalTimes } from '../../losses.ts';
-import { Action, Card, FailureNote, Time } from '../../parts/basics.tsx';
+import { Action, Button, Card, FailureNote, Time } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { describeProgress, isUnfinished, type Job, REASONS, rowsOf, stateOf } from './job-rows.ts';
 
@@ -13,7 +13,7 @@ const JOBS_FIRST = 5;
 const JOBS_MAX = 200;
 
 async function fetchJobs(limit: number) {
-  const { list } = api().jobs;
+  const { list } = api.jobs;
   const newest = await list.query({ limit });
   const hasMore = newest.next !== undefined;
   const statuses = hasMore ? (['RUNNING', 'PENDING'] as const) : [];
@@ -31,7 +31,7 @@ export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: read
       aside={
         mayOperate && (
           <span class="buttons">
-            <Action label="Repair now" run={() => api().jobs.trigger.mutate().then(refresh)} />
+            <Action label="Repair now" run={() => api.jobs.trigger.mutate().then(refresh)} />
             {pause}
           </span>
         )
@@ -51,13 +51,11 @@ export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: read
       </ul>
       {value?.unreachable && <p class="hint">The jobs of {few(value.unreachable)} are unknown.</p>}
       {value?.hasMore && (
-        <button
-          type="button"
-          class="plain older"
+        <Button
+          label={`Show ${limit === JOBS_MAX ? 'fewer' : 'more'} jobs`}
+          kind="plain older"
           onClick={() => setLimit(limit === JOBS_MAX ? JOBS_FIRST : JOBS_MAX)}
-        >
-          Show {limit === JOBS_MAX ? 'fewer' : 'more'} jobs
-        </button>
+        />
       )}
     </Card>
   );
@@ -74,7 +72,7 @@ function JobRow({ job, loss, changed }: JobRowProps) {
   const { id: jobId, partitionId, progress, waitingFor, isPaused } = job;
   const { tone, text } = stateOf(job);
   const control = (call: 'pause' | 'resume' | 'cancel') => () =>
-    api().jobs[call].mutate({ jobId }).then(changed);
+    api.jobs[call].mutate({ jobId }).then(changed);
   return (
     <li>
       <div>

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { describeIds, type Loss, withLocalTimes } from '../../losses.ts';
-import { Action, Dialog, Table } from '../../parts/basics.tsx';
+import { Action, Button, Dialog, Table } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 
 export function LossNotice({ loss, changed }: { loss: Loss; changed: () => void }) {
@@ -19,11 +19,7 @@ export function LossNotice({ loss, changed }: { loss: Loss; changed: () => void 
       </p>
       <p>{advice}</p>
       <LossExtent loss={loss} />
-      {mayOperate && (
-        <button type="button" class="danger" onClick={() => setIsAsking(true)}>
-          Acknowledge
-        </button>
-      )}
+      {mayOperate && <Button label="Acknowledge" kind="danger" onClick={() => setIsAsking(true)} />}
       {isAsking && (
         <Dialog title="Acknowledge this loss?" onClose={close}>
           <p>{summary}</p>
@@ -34,7 +30,7 @@ export function LossNotice({ loss, changed }: { loss: Loss; changed: () => void 
           <Action
             label="Acknowledge loss"
             kind="danger"
-            run={() => api().healing.acknowledgeLoss.mutate({ id }).then(changed).then(close)}
+            run={() => api.healing.acknowledgeLoss.mutate({ id }).then(changed).then(close)}
           />
         </Dialog>
       )}

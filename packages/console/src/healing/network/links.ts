@@ -1,10 +1,10 @@
 /** What the diagram says about each node and each direction of a link. */
-import type { Responses } from '../../api.ts';
+import type { Health, Responses } from '../../api.ts';
 import { bytes, counted } from '../../format-numbers-and-times.ts';
 import type { Loss } from '../../losses.ts';
 
 type Counters = Responses['healing']['links']['links'][number];
-export type NodeHealth = Responses['cluster']['health']['nodes'][number];
+export type NodeHealth = Health['nodes'][number];
 
 export interface Sample {
   readonly atMs: number;

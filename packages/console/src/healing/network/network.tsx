@@ -13,7 +13,7 @@ const NOTES_MAX = 6;
 export function Network({ nodes, losses }: { nodes: readonly NodeHealth[]; losses: readonly Loss[] }) {
   const last = useRef<Sample | undefined>(undefined);
   const sample = async () => {
-    const { links } = await api().healing.links.query();
+    const { links } = await api.healing.links.query();
     const before = last.current;
     last.current = { links, atMs: performance.now() };
     return { before, now: last.current };

@@ -3,6 +3,7 @@ import { useRef, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { counted } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
+import { Button } from '../../parts/basics.tsx';
 import {
   BRANCH_WORDS,
   type Branch,
@@ -18,7 +19,7 @@ export function TreePairView(subject: Pick<TreePair, 'partitionId' | 'node1' | '
   const crumbs = useRef<HTMLElement>(null);
   const { from, to } = path.at(-1) ?? {};
   const { value, failure, refresh } = useLive(
-    async () => ({ trees: await api().proof.trees.query({ ...subject, from, to }), path }),
+    async () => ({ trees: await api.proof.trees.query({ ...subject, from, to }), path }),
     2000,
   );
   const go = (next: readonly Branch[]) => {
@@ -44,15 +45,12 @@ export function TreePairView(subject: Pick<TreePair, 'partitionId' | 'node1' | '
       <nav ref={crumbs} class="crumbs" aria-label="Branches" tabIndex={-1}>
         {shown.length > 0 &&
           ['Whole partition', ...shown.map(describeRange)].map((name, i) => (
-            <button
+            <Button
               key={name}
-              type="button"
-              class="plain"
+              label={name}
               disabled={i === shown.length}
               onClick={() => go(shown.slice(0, i))}
-            >
-              {name}
-            </button>
+            />
           ))}
       </nav>
       <div class="trees" aria-busy={shown !== path}>

@@ -31,11 +31,9 @@ export function Tree({ trees, side, open }: TreeProps) {
         {levels.map((level, depth) => (
           <div>
             {level.map((branch) => {
-              const [digest, records, tone] = [
-                branch[`digest${side}`],
-                branch[`records${side}`],
-                toneOf(branch),
-              ];
+              const digest = branch[`digest${side}`];
+              const records = branch[`records${side}`];
+              const tone = toneOf(branch);
               const label = `Ids ${describeRange(branch)}: ${BRANCH_WORDS[tone]}`;
               return (
                 <button

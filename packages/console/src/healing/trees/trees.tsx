@@ -21,7 +21,7 @@ interface TreesProps {
 }
 
 export function Trees({ requested, findings, losses, down }: TreesProps) {
-  const list = useLive(() => api().partitions.list.query({ limit: CHOICES_MAX }), 30_000);
+  const list = useLive(() => api.partitions.list.query({ limit: CHOICES_MAX }), 30_000);
   const [subject, setSubject] = useState<Subject & { isChosen?: boolean }>();
   const form = useRef<HTMLDivElement>(null);
   const differenceIn = (name: string | undefined) =>
@@ -47,7 +47,7 @@ export function Trees({ requested, findings, losses, down }: TreesProps) {
   const partitionId = subject?.partitionId ?? '';
   const loss = subject && lossIn(losses, partitionId);
   const placement = useLive(
-    async () => subject && (await api().proof.status.query({ partitionId })),
+    async () => subject && (await api.proof.status.query({ partitionId })),
     30_000,
     partitionId,
   );

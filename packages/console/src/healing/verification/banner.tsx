@@ -5,7 +5,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { bytes } from '../../format-numbers-and-times.ts';
 import type { Loss } from '../../losses.ts';
-import { Action, FailureNote } from '../../parts/basics.tsx';
+import { Action, Button, FailureNote } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { LossNotice } from '../loss/loss-notice.tsx';
 import { useDeepVerification } from './use-verification.ts';
@@ -55,9 +55,7 @@ export function Banner({
       <span class="buttons">
         <Action label="Verify now" run={() => verify().then(setResult)} />
         {may.cluster('operate') && (
-          <button type="button" class="plain" onClick={toggleDeep}>
-            {deep.isRunning ? 'Cancel verification' : 'Verify deeply'}
-          </button>
+          <Button label={deep.isRunning ? 'Cancel verification' : 'Verify deeply'} onClick={toggleDeep} />
         )}
         {children}
       </span>

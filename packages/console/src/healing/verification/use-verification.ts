@@ -5,7 +5,7 @@
 
 import { cursorPages } from '@mendlog/core';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { api, type Responses } from '../../api.ts';
+import { api, type Health } from '../../api.ts';
 import { type Failure, failureOf } from '../../failure.ts';
 import { useLive } from '../../live.ts';
 import { COMPARING, isSuperseded, type Verdict, type Verification, verdictOf } from './verdict.ts';
@@ -13,8 +13,6 @@ import { COMPARING, isSuperseded, type Verdict, type Verification, verdictOf } f
 const ROWS_MAX = 10;
 /** The pause between automatic comparisons, per partition: 5,000 partitions are compared at most every 50 seconds. */
 const PAUSE_MS_PER_PARTITION = 10;
-
-type Health = Responses['cluster']['health'];
 
 /**
  * Returns a key made of the down or corrupt nodes and the data losses, or '' while the cluster is healthy. A
@@ -29,7 +27,7 @@ export function useVerification(health: Health) {
   const order = useRef<'name' | 'oldest'>('name');
   const [everyMs, setEveryMs] = useState(2000);
   const { value: status, ...poll } = useLive(async () => {
-    const fetched = await api().proof.status.query({ order: order.current, limit: ROWS_MAX });
+    const fetched = await api.proof.status.query({ order: order.current, limit: ROWS_MAX });
     // Sort by name unless some partition is stale, because otherwise the oldest ones would change with every poll.
     order.current = fetched.stale > 0 ? 'oldest' : 'name';
     setEveryMs(fetched.total > 500 ? 10_000 : 2000);
@@ -41,7 +39,7 @@ export function useVerification(health: Health) {
   const dueMs = useRef(0);
   const verify = async () => {
     dueMs.current = performance.now() + PAUSE_MS_PER_PARTITION * (status?.total ?? 0);
-    const found = await api().proof.verify.query({});
+    const found = await api.proof.verify.query({});
     setLast((before) =>
       before.found && before.found.startedAt > found.startedAt ? before : { trouble, found },
     );
@@ -98,7 +96,7 @@ export function useDeepVerification(finished: (result: Verification) => void) {
     // A response may arrive between a click on Cancel and the cleanup below.
     const update = (next: DeepState) => setState((last) => (last.isRunning ? next : last));
     const run = async () => {
-      const results = cursorPages((cursor) => api().proof.verify.query({ deep: true, waitMs: 0, cursor }));
+      const results = cursorPages((cursor) => api.proof.verify.query({ deep: true, waitMs: 0, cursor }));
       for await (const result of results) {
         if (isOver) return;
         update({ isRunning: result.next !== undefined, progress: result.deep });

@@ -3,7 +3,7 @@ import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
 import { type Loss, lossIn } from '../../losses.ts';
-import { Card, FailureNote, LastTime, Table } from '../../parts/basics.tsx';
+import { Button, Card, FailureNote, LastTime, Table } from '../../parts/basics.tsx';
 import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
 
 interface VerificationTableProps {
@@ -46,14 +46,11 @@ export function VerificationTable({
               </td>
               <td class="number">
                 {replicas.length > 1 && !loss && (
-                  <button
-                    type="button"
-                    class="plain"
+                  <Button
+                    label="Show trees"
                     aria-label={`Show trees of ${partitionId}`}
                     onClick={() => compare(partitionId)}
-                  >
-                    Show trees
-                  </button>
+                  />
                 )}
               </td>
             </tr>
@@ -76,7 +73,7 @@ export function PartitionVerification({
   partitionId: string;
   loss: string | undefined;
 }) {
-  const { value, failure } = useLive(() => api().proof.status.query({ partitionId }), 5000, partitionId);
+  const { value, failure } = useLive(() => api.proof.status.query({ partitionId }), 5000, partitionId);
   const [proof] = value?.partitions ?? [];
   if (loss !== undefined)
     return (

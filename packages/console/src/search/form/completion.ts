@@ -18,7 +18,7 @@ export interface Place {
 
 export interface Completion {
   readonly text: string;
-  readonly hint: string;
+  readonly hint?: string;
   readonly inserted: string;
 }
 
@@ -41,6 +41,7 @@ const PIPES: Readonly<Record<PipeName, string>> = {
   unpack_logfmt: 'from message',
   stream_context: 'before 2 after 5',
 };
+const FUNCTIONS = ['by (', 'count()', ...STATS_FUNCTIONS.map((name) => `${name}(`)];
 const COMPLETIONS_MAX = 30;
 const LITERAL = /"(?:[^"\\]|\\.)*"|(?<=^|[\s(:])\/(?:[^/\\|\s]|\\.)(?:[^/\\]|\\.)*\/(?=i?[\s)|])|\\.|\|\|/gs;
 const VALUE = /(?<=^|[\s(|])-?([^\s(|:"-][^\s(|:"]*):([<>]?=?)("[^"]*|[^\s()|"]*)$/;
@@ -88,22 +89,16 @@ function candidatesAt({ kind, field = '', operator }: Place, known: readonly str
     case 'pipe':
       return Object.entries(PIPES).map(([text, hint]) => ({ text, hint, inserted: `${text} ` }));
     case 'function':
-      return ['by (', 'count()', ...STATS_FUNCTIONS.map((name) => `${name}(`)].map((text) => ({
-        text,
-        hint: '',
-        inserted: text,
-      }));
+      return FUNCTIONS.map((text) => ({ text, inserted: text }));
     case 'value':
       return known.map((value) => {
         const name = quotedName(field);
         const literal = fieldEquals(field, value).slice(`${name}:=`.length);
-        return { text: excerpt(value), hint: '', inserted: `${name}:${operator || '='}${literal} ` };
+        return { text: excerpt(value), inserted: `${name}:${operator || '='}${literal} ` };
       });
-    default:
-      return known.map((name) => ({
-        text: excerpt(name),
-        hint: '',
-        inserted: `${quotedName(name)}${kind === 'field' ? ':' : ''}`,
-      }));
+    case 'field':
+      return known.map((name) => ({ text: excerpt(name), inserted: `${quotedName(name)}:` }));
+    case 'name':
+      return known.map((name) => ({ text: excerpt(name), inserted: quotedName(name) }));
   }
 }

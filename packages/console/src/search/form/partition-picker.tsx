@@ -59,7 +59,7 @@ export function PartitionPicker({ value, onInput, onPick }: PartitionPickerProps
  * that start with it.
  */
 async function namesWith(text: string): Promise<string[]> {
-  const { list } = api().partitions;
+  const { list } = api.partitions;
   const { partitions, next } = await list.query({ limit: LISTED_MAX });
   // A page starts after its cursor, and `~` sorts after every character of a name.
   const cursor = text.replace(/.$/, (last) => `${String.fromCharCode(last.charCodeAt(0) - 1)}~`);

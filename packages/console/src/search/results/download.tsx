@@ -1,9 +1,11 @@
 /** Saves the whole result of a search, however little of it is on screen. */
 
+import { cursorPages } from '@mendlog/core';
 import type { QueryRow } from '@mendlog/query';
 import { useEffect, useState } from 'preact/hooks';
 import { failureOf } from '../../failure.ts';
 import { counted } from '../../format-numbers-and-times.ts';
+import { Button } from '../../parts/basics.tsx';
 import { storedBytes } from '../../records/value.ts';
 import type { Scope } from '../address.ts';
 import { columnsOf, csvOf, type Order, sorted, textOf } from '../cells.ts';
@@ -74,9 +76,7 @@ function Download({ label, subject, save }: DownloadProps) {
       <span class="hint" role="status">
         {note}
       </span>
-      <button type="button" class="plain" onClick={toggle}>
-        {isRunning ? 'Cancel download' : label}
-      </button>
+      <Button label={isRunning ? 'Cancel download' : label} onClick={toggle} />
     </>
   );
 }
@@ -88,19 +88,15 @@ async function readAll(
   take: (rows: readonly QueryRow[]) => number | Promise<number>,
 ): Promise<{ count: number; isComplete: boolean }> {
   let [count, bytes] = [0, 0];
-  let cursor: string | undefined;
-  do {
-    const { rows, next } = await queriesUntil(signal)({
-      ...scope,
-      q,
-      ...(isPaged && { limit: PAGE_ROWS, cursor }),
-    });
+  const run = queriesUntil(signal);
+  const pages = cursorPages((cursor) => run({ ...scope, q, ...(isPaged && { limit: PAGE_ROWS, cursor }) }));
+  for await (const { rows, next } of pages) {
     bytes += await take(rows);
     count += rows.length;
-    cursor = next;
     report(`${counted(count, 'record')}…`);
-  } while (cursor !== undefined && count < RECORDS_MAX && bytes < BYTES_MAX);
-  return { count, isComplete: cursor === undefined };
+    if (count >= RECORDS_MAX || bytes >= BYTES_MAX) return { count, isComplete: next === undefined };
+  }
+  return { count, isComplete: true };
 }
 
 async function saveRecords({ selection, scope }: Search, saving: Saving): Promise<void> {

@@ -5,7 +5,7 @@
 import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { instant, timeZone } from '../../format-numbers-and-times.ts';
-import { FailureNote } from '../../parts/basics.tsx';
+import { Button, FailureNote } from '../../parts/basics.tsx';
 import { VirtualTable } from '../../parts/virtual-table.tsx';
 import { Fields, Stored } from '../../records/details.tsx';
 import { excerpt, type Highlighter, highlighterOf } from '../../records/highlight.ts';
@@ -69,14 +69,12 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
     ...columns.map((name) => (
       <th>
         {excerpt(name)}{' '}
-        <button
-          type="button"
-          class="bare"
+        <Button
+          label="×"
+          kind="bare"
           aria-label={`Remove the column ${name}`}
           onClick={() => onColumn(name)}
-        >
-          ×
-        </button>
+        />
       </th>
     )),
     <th class="message">Message</th>,
@@ -190,9 +188,7 @@ function Opened({ row, scope, highlighter, onFilter, onSurround }: OpenedProps) 
         <>
           <Stored record={record} />
           <p class="buttons hint">
-            <button type="button" class="plain" onClick={() => onSurround(record)}>
-              Surrounding lines
-            </button>
+            <Button label="Surrounding lines" onClick={() => onSurround(record)} />
             <span>
               Version {record.version}
               {record.key !== undefined && `, key ${excerpt(record.key)}`}, arrived {instant(record.timeMs)}

@@ -3,6 +3,7 @@ import type { QueryRow } from '@mendlog/query';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { counted } from '../../format-numbers-and-times.ts';
+import { Button } from '../../parts/basics.tsx';
 import { VirtualTable } from '../../parts/virtual-table.tsx';
 import { excerpt } from '../../records/highlight.ts';
 import { cellOf, columnsOf, type Order, sorted } from '../cells.ts';
@@ -35,9 +36,7 @@ export function ResultTable({ renderCell, ...table }: ResultTableProps) {
         class={classOf(column)}
         aria-sort={isSorted ? (order.isDescending ? 'descending' : 'ascending') : undefined}
       >
-        <button type="button" class="sort" onClick={() => setOrder({ column, isDescending })}>
-          {excerpt(column)}
-        </button>
+        <Button label={excerpt(column)} kind="sort" onClick={() => setOrder({ column, isDescending })} />
       </th>
     );
   });

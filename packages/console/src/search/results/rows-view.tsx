@@ -1,5 +1,6 @@
 /** The result of the query itself: records, a table or a chart, with notes on what it leaves out. */
 import { number } from '../../format-numbers-and-times.ts';
+import { Button } from '../../parts/basics.tsx';
 import { StatsChart } from '../charts/stats-chart.tsx';
 import type { Search } from '../query.ts';
 import { DownloadCsv } from './download.tsx';
@@ -68,17 +69,18 @@ export function RowsView({
       {hasNewer && (
         <p class="note buttons">
           {isOldestFirst ? 'Older' : 'Newer'} records were unloaded to save memory.
-          <button type="button" class="plain" onClick={onReload}>
-            Back to the {isOldestFirst ? 'oldest' : 'newest'}
-          </button>
+          <Button label={`Back to the ${isOldestFirst ? 'oldest' : 'newest'}`} onClick={onReload} />
         </p>
       )}
       {rows.length > 0 && body()}
       {next && (
         // Not `disabled`, which would take the keyboard focus away.
-        <button type="button" class="plain older" aria-disabled={isLoading} onClick={pauseAndLoad}>
-          Load {isOldestFirst ? 'newer' : 'older'} ones
-        </button>
+        <Button
+          label={`Load ${isOldestFirst ? 'newer' : 'older'} ones`}
+          kind="plain older"
+          aria-disabled={isLoading}
+          onClick={pauseAndLoad}
+        />
       )}
     </>
   );

@@ -7,5 +7,5 @@ import type { Scope } from '../address.ts';
 export const keyOf = ({ _partition, _version }: QueryRow) => `${_partition} ${_version}`;
 
 export function storedRecord({ _partition, _version }: QueryRow, { consistency }: Scope): Promise<Entry> {
-  return api().records.read.query({ partitionId: String(_partition), id: String(_version), consistency });
+  return api.records.read.query({ partitionId: String(_partition), id: String(_version), consistency });
 }

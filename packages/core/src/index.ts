@@ -10,7 +10,7 @@ export { BufferViews, compareBytes, concat, equalBytes, mayKeep, noteReceived } 
 export { chunksOf, groupValues } from './common/collections.ts';
 export { compressionOf } from './common/compressed-file.ts';
 export { cursorPages } from './common/cursor-pages.ts';
-export { exactJson, parseExactJson } from './common/exact-json.ts';
+export { parseExactJson } from './common/exact-json.ts';
 export { forEachConcurrently } from './common/for-each-concurrently.ts';
 export { isForeignFile } from './common/foreign-files.ts';
 export { LIMITS } from './common/limits.ts';

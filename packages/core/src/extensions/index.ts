@@ -102,7 +102,7 @@ export {
 export { type ExpirySources, expiryOf } from './key-expiry.ts';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.ts';
 export { areRulesHidden, type LimitPatch, limitChangeOf } from './retention/limit-change.ts';
-export { RetentionPass, type RetentionStep } from './retention/retention-pass.ts';
+export { RetentionPass } from './retention/retention-pass.ts';
 export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.ts';
 export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.ts';
 export { changedRules, hasLimits, RULES_ENTRY, ruleFor, rulesText } from './retention/rules.ts';

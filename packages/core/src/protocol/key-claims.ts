@@ -37,8 +37,8 @@ export function packKeyStates(states: readonly KeyState[]): Uint8Array {
     }
     packed[at] = STATES.indexOf('held');
     packed[at + 1] = state.attempt;
-    writeVersion(view, at + 2, state.version);
-    packed.set(state.tag, at + 2 + VERSION_BYTES);
+    writeVersion(view, at + CLAIM_VERSION_AT, state.version);
+    packed.set(state.tag, at + CLAIM_TAG_AT);
   }
   return packed;
 }
@@ -53,14 +53,12 @@ export function unpackKeyStates(packed: Uint8Array, keys: number): KeyState[] {
     const state = STATES[packed[at] as number];
     if (state === undefined) throw new MendlogError('MALFORMED', 'a key has an unknown state');
     if (state !== 'held') states.push(state);
-    else {
-      const tagAt = at + 2 + VERSION_BYTES;
+    else
       states.push({
         attempt: packed[at + 1] as number,
-        version: readVersion(view, at + 2),
-        tag: packed.subarray(tagAt, tagAt + TAG_BYTES),
+        version: readVersion(view, at + CLAIM_VERSION_AT),
+        tag: packed.subarray(at + CLAIM_TAG_AT, at + KEY_CLAIM_BYTES),
       });
-    }
   }
   return states;
 }

@@ -16,7 +16,7 @@ export {
 export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.ts';
 export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.ts';
 export { failureOf } from './key-reads/key-read-queue.ts';
-export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.ts';
+export type { KeyOutcome, KeyReadRequest } from './key-reads/key-read-request.ts';
 export { packKeyQueries } from './key-reads/pack-key-queries.ts';
 export { KeyReadCoordinator } from './key-reads/read-and-repair-keys.ts';
 export { mergeListings } from './range-reads/merge-listings.ts';

@@ -82,7 +82,9 @@ export function encodeFrame(record: LogRecord): Uint8Array {
   const { value } = record;
   const part = keyPart(record);
   const frame = new Uint8Array(FRAME_HEADER_BYTES + part.length + value.length);
-  writeHeader(frame, record);
+  frame[0] = FRAME_FORMAT;
+  frame[1] = flagsOf(record);
+  stampDraft(new DataView(frame.buffer), 0, record.version, record.timeMs);
   frame.set(part, FRAME_HEADER_BYTES);
   frame.set(value, FRAME_HEADER_BYTES + part.length);
   return frame;
@@ -395,15 +397,6 @@ function keyPart({ key, tombstone, append, value }: Keyed): Uint8Array {
   const part = appendKey(append.id);
   part[0] = append.attempt;
   return part;
-}
-
-function writeHeader(frame: Uint8Array, record: LogRecord): void {
-  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
-  frame[0] = FRAME_FORMAT;
-  frame[1] = flagsOf(record);
-  writeVersion(view, FRAME_VERSION_AT, record.version);
-  view.setUint32(FRAME_TIME_AT, Math.floor(record.timeMs / UINT32));
-  view.setUint32(FRAME_TIME_AT + 4, record.timeMs % UINT32);
 }
 
 /** Validates the key part of a frame of `length` bytes. Returns the value's offset in the frame. */

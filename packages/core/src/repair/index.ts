@@ -148,7 +148,6 @@ export { isSharedLoss, withPeerLosses } from './loss/loss-copies.ts';
 export {
   isOpenLoss,
   LOSS_CAUSES,
-  LOSS_ENTRIES_MAX,
   LOSS_STATUSES,
   type LossEntry,
   type LossStorage,
@@ -157,7 +156,7 @@ export {
   type NodeLoss,
   withLossEntry,
 } from './loss/loss-entry.ts';
-export { corruptionId, isDescribedBy, isLeftOver } from './loss/loss-ids.ts';
+export { isDescribedBy, isLeftOver } from './loss/loss-ids.ts';
 export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.ts';
 export {
   type ClusterRelation,

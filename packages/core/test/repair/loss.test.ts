@@ -3,16 +3,16 @@
 import { expect, test } from 'vitest';
 import { rankedMembers } from '../../src/index.ts';
 import {
-  corruptionId,
   isDescribedBy,
   isLeftOver,
   judgeMissingWrites,
-  LOSS_ENTRIES_MAX,
   type LossEntry,
   lossEntry,
   withCorruption,
   withLossEntry,
 } from '../../src/repair/index.ts';
+import { LOSS_ENTRIES_MAX } from '../../src/repair/loss/loss-entry.ts';
+import { corruptionId } from '../../src/repair/loss/loss-ids.ts';
 
 const NODES = ['a', 'b', 'c', 'd', 'e'];
 const subsetsOf = (items: string[]) =>

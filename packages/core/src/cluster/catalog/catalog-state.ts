@@ -29,6 +29,7 @@ import { frameVersion } from '../../record/record.ts';
 import {
   checkCounterJump,
   compareVersions,
+  laterVersion,
   ORIGIN_HIGHEST,
   VERSION_LOWEST,
   type Version,
@@ -382,9 +383,8 @@ export class CatalogState {
   }
 
   #highestOf({ version, promised = version, accepted }: CatalogSlot): Version {
-    return [version, promised, accepted?.version ?? version, this.#ofAll.promised ?? version].reduce(
-      (a, b) => (compareVersions(a, b) > 0 ? a : b),
-    );
+    const ballots = [promised, accepted?.version ?? version, this.#ofAll.promised ?? version];
+    return ballots.reduce(laterVersion, version);
   }
 
   #addToDigest(slot: CatalogSlot, sign: 1 | -1): void {

@@ -8,6 +8,7 @@ import { MendlogError, reasonOf } from '../../errors/mendlog-error.ts';
 import type { PackedGroup } from '../../protocol/packed.ts';
 import type { Caller } from '../caller.ts';
 import type { ReplicaSet, WriteLevel } from '../consistency-levels.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 import { type ReplicaResponse, WriteQuorum } from './write-quorum.ts';
 import type { WriteOrder } from './write-request.ts';
 
@@ -60,27 +61,21 @@ export interface Cohort {
   isSettled: boolean;
 }
 
-interface CohortPorts {
-  readonly self: string;
-  isInSyncOn(partition: string, node: string): boolean;
-}
-
 /**
  * Groups writes into cohorts, ignoring replica order. A partition that a replica may be recovering gets its
  * own cohorts, so that other partitions do not wait for a majority that it cannot reach.
  */
-export function cohortsOf(writes: readonly PendingWrite[], ports: CohortPorts): Cohort[] {
+export function cohortsOf(
+  writes: readonly PendingWrite[],
+  ports: Pick<ReplicaPorts, 'self' | 'isInSyncOn'>,
+): Cohort[] {
   const shared: Cohort[] = [];
   const apart = new Map<string, Cohort[]>();
   for (const write of writes) {
     const { replicas } = write;
     const { partition } = write.group;
     const isApart = !replicas.every((node) => ports.isInSyncOn(partition, node));
-    let cohorts = isApart ? apart.get(partition) : shared;
-    if (cohorts === undefined) {
-      cohorts = [];
-      apart.set(partition, cohorts);
-    }
+    const cohorts = isApart ? apart.getOrInsert(partition, []) : shared;
     // A linear search is enough: there is one cohort per level and replica set.
     const cohort = cohorts.find((known) => isCohortOf(known, write));
     if (cohort !== undefined) cohort.writes.push(write);

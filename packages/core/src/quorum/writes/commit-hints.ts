@@ -6,20 +6,15 @@ import type { HintBatch } from '../../ports/store.ts';
 import { encodePacked } from '../../protocol/packed.ts';
 import { VERSION_BYTES, writeVersion } from '../../record/versions-and-ids.ts';
 import type { Cohort } from './cohorts-and-outcomes.ts';
-
-export interface HintMaker {
-  readonly self: string;
-  readonly incarnation: string;
-  nowMs(): number;
-}
+import type { WritePorts } from './write-ports.ts';
 
 /**
  * Returns up to two hint batches for the target replica: one that refers to records in this node's log, and one that
  * contains the records of partitions for which this node is not a replica.
  */
-export function hintsFor(cohorts: readonly Cohort[], target: string, maker: HintMaker): HintBatch[] {
+export function hintsFor(cohorts: readonly Cohort[], target: string, ports: WritePorts): HintBatch[] {
   const concerned = cohorts.filter(({ replicas }) => replicas.includes(target));
-  const held = concerned.filter(({ replicas }) => replicas.includes(maker.self));
+  const held = concerned.filter(({ replicas }) => replicas.includes(ports.self));
   const carried = concerned.filter((cohort) => !held.includes(cohort));
   return [held, carried]
     .filter((some) => some.length > 0)
@@ -27,9 +22,9 @@ export function hintsFor(cohorts: readonly Cohort[], target: string, maker: Hint
       const writes = some.flatMap((cohort) => cohort.writes);
       const groups = writes.map(({ group, firstCounter, decidedBy }) => ({
         partition: group.partition,
-        versions: consecutiveVersions(firstCounter, group.ends.length, decidedBy ?? maker.incarnation),
+        versions: consecutiveVersions(firstCounter, group.ends.length, decidedBy ?? ports.incarnation),
       }));
-      const hint = { target, groups, createdAtMs: maker.nowMs(), attempts: 0, nextAttemptAtMs: 0 };
+      const hint = { target, groups, createdAtMs: ports.nowMs(), attempts: 0, nextAttemptAtMs: 0 };
       // @mutation carried-without-records
       return some === carried ? { ...hint, payload: encodePacked(writes.map(({ group }) => group)) } : hint;
     });

@@ -18,6 +18,7 @@
  * queries C. C reports 9, which completes the round, and the write gets a counter above 9.
  */
 import { majorityOf } from '../consistency-levels.ts';
+import type { ReplicaPorts } from '../replicas-to-read.ts';
 import { type Cohort, partitionsOf } from './cohorts-and-outcomes.ts';
 
 /**
@@ -45,19 +46,13 @@ interface Part {
   missing: number;
 }
 
-interface RoundPorts {
-  readonly self: string;
-  distanceTo?(node: string): number;
-  isInSyncOn(partition: string, node: string): boolean;
-}
-
 export type FailedCohort = Pick<Part, 'cohort' | 'recovering'>;
 
 export class CounterRound {
   readonly #parts: Part[] = [];
   readonly #requested = new Map<HeadsRequest, Part[]>();
 
-  constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
+  constructor(cohorts: readonly Cohort[], ports: ReplicaPorts) {
     const { self } = ports;
     const distanceTo = (node: string): number => ports.distanceTo?.(node) ?? 0;
     for (const cohort of cohorts) {

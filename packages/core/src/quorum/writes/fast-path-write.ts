@@ -24,7 +24,7 @@
  */
 import type { MendlogError } from '../../errors/mendlog-error.ts';
 import type { ReplicaPorts } from '../replicas-to-read.ts';
-import type { Cohort } from './cohorts-and-outcomes.ts';
+import { type Cohort, responseOf } from './cohorts-and-outcomes.ts';
 
 /** The fast path is used once this many commits in a row, including the new one, have not overlapped another. */
 export const ALONE_BEFORE_FAST_PATH = 4;
@@ -38,15 +38,14 @@ export type FastPathVerdict = 'open' | 'proven' | 'refuted' | 'unknown';
 
 export class FastPathWrite {
   readonly #silent: Set<string>;
-  readonly #mayBeStored: (failure: MendlogError) => boolean;
+  /** Whether a peer that failed with this error may still have stored the commit. */
+  readonly #mayBeStored = (failure: MendlogError): boolean => responseOf(failure) !== 'refused';
   readonly #refusers = new Set<string>();
   readonly #failures = new Map<string, MendlogError>();
   #isProven = false;
 
-  /** `mayBeStored` returns whether a peer that failed with this error may still have stored the commit. */
-  constructor(peers: readonly string[], mayBeStored: (failure: MendlogError) => boolean) {
+  constructor(peers: readonly string[]) {
     this.#silent = new Set(peers);
-    this.#mayBeStored = mayBeStored;
   }
 
   get verdict(): FastPathVerdict {

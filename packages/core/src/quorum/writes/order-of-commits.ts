@@ -19,7 +19,7 @@ import { MendlogError } from '../../errors/mendlog-error.ts';
 import { lastDeadlineMs } from '../caller.ts';
 import { majorityOf } from '../consistency-levels.ts';
 import type { AssignedHeads } from './assigned-heads.ts';
-import { type Cohort, cohortsOf, partitionsOf, refuseWrite, responseOf } from './cohorts-and-outcomes.ts';
+import { type Cohort, cohortsOf, partitionsOf, refuseWrite } from './cohorts-and-outcomes.ts';
 import {
   type Commit,
   giveVersions,
@@ -77,8 +77,7 @@ export class VersionSequencer {
     const [cohort, ...rest] = cohorts;
     if (this.#alone < ALONE_BEFORE_FAST_PATH || cohort === undefined || rest.length > 0) return undefined;
     if (!canUseFastPath(cohort, this.#ports)) return undefined;
-    const peers = cohort.replicas.filter((node) => node !== self);
-    return new FastPathWrite(peers, (failure) => responseOf(failure) !== 'refused');
+    return new FastPathWrite(cohort.replicas.filter((node) => node !== self));
   }
 
   add(commit: Commit): void {

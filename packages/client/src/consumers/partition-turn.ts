@@ -69,10 +69,6 @@ export class PartitionTurn extends HeldLease {
     };
   }
 
-  get isEnding(): boolean {
-    return this.#ended.signal.aborted;
-  }
-
   /** Whether the dispatcher may take the worker to hold the partition. */
   get isHeld(): boolean {
     return !this.#isReleased;
@@ -80,7 +76,8 @@ export class PartitionTurn extends HeldLease {
 
   /** Whether the turn has had its share, and can end without repeating work. */
   canYield(nowMs: number): boolean {
-    if (this.isEnding || this.#isFinishing || this.#delivery.busySinceMs !== undefined) return false;
+    if (this.#ended.signal.aborted || this.#isFinishing || this.#delivery.busySinceMs !== undefined)
+      return false;
     return this.#delivery.retryAtMs > nowMs || nowMs - this.#beganMs >= TURN_MS[this.#stage];
   }
 

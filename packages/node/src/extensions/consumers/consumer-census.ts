@@ -111,23 +111,21 @@ export class ConsumerCensus {
   async #count(caller?: RequestCaller): Promise<LimitUsage[]> {
     const { registry } = this.#parts;
     const { consumersMax, partitionConsumersMax } = LIMITS;
-    const ids = await registry.stored.allIds(caller);
-    let used = ids.length + (await registry.stored.patternKeys('', caller)).length;
+    let { ids, used } = await registry.stored.count(caller);
     // Consumers of dropped partitions are removed when their place is needed, so they must not cause a warning.
     if (used >= LIMIT_WARNING_SHARE * consumersMax)
       for (let at = 0; at < ids.length && !this.#task.isClosed; at += RECLAIMED_MAX)
         used -= await registry.countReclaimable(ids.slice(at, at + RECLAIMED_MAX));
-    const byPartition = new Map<string, number>();
-    for (const partition of ids.map(partitionOf))
-      byPartition.set(partition, (byPartition.get(partition) ?? 0) + 1);
-    const fullest = [...byPartition].sort((a, b) => b[1] - a[1]).slice(0, PARTITIONS_MAX);
+    const fullest = [...Map.groupBy(ids, partitionOf)]
+      .sort((a, b) => b[1].length - a[1].length)
+      .slice(0, PARTITIONS_MAX);
     return [
       { limit: 'consumers', used, max: consumersMax },
       ...fullest.map(
-        ([partitionId, count]): LimitUsage => ({
+        ([partitionId, consumers]): LimitUsage => ({
           limit: 'partitionConsumers',
           partitionId,
-          used: count,
+          used: consumers.length,
           max: partitionConsumersMax,
         }),
       ),

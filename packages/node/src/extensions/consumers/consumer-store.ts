@@ -200,9 +200,13 @@ export class ConsumerStore {
     return { ids, next: next?.slice(start.length) };
   }
 
-  /** The IDs of the consumers of single partitions, in order. Rejects like a range read. */
-  allIds(caller?: RequestCaller): Promise<string[]> {
-    return this.firstIds({ prefix: '', limit: Number.POSITIVE_INFINITY }, caller);
+  /**
+   * Counts the consumers as the cluster's limit does: those of single partitions, whose IDs it returns in order, and those
+   * over patterns. Rejects like a range read.
+   */
+  async count(caller?: RequestCaller): Promise<{ readonly ids: string[]; readonly used: number }> {
+    const ids = await this.firstIds({ prefix: '', limit: Number.POSITIVE_INFINITY }, caller);
+    return { ids, used: ids.length + (await this.patternKeys('', caller)).length };
   }
 
   /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */

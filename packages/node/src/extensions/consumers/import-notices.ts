@@ -4,25 +4,22 @@ import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { ConsumerStore } from './consumer-store.ts';
 
-export interface ImportNoticesOptions extends Uses<'runtime' | 'log' | 'lineage' | 'clocks'> {
+interface ImportNoticesOptions extends Uses<'runtime' | 'log' | 'lineage' | 'clocks'> {
   readonly stored: ConsumerStore;
 }
 
 const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };
 
-export class ImportNotices {
-  readonly #closing = new AbortController();
-  readonly #publishing: Promise<void>;
-
-  constructor(options: ImportNoticesOptions) {
-    this.#publishing = publishAll(options, this.#closing.signal);
-  }
-
-  /** Stops reporting imports. The node's next start reports those that remain. */
-  close(): Promise<void> {
-    this.#closing.abort();
-    return this.#publishing;
-  }
+/** Reports the imports until it is closed. The node's next start reports those that remain. */
+export function reportImports(options: ImportNoticesOptions): { close(): Promise<void> } {
+  const closing = new AbortController();
+  const publishing = publishAll(options, closing.signal);
+  return {
+    close() {
+      closing.abort();
+      return publishing;
+    },
+  };
 }
 
 async function publishAll(

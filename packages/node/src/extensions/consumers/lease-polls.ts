@@ -4,7 +4,7 @@
  * another node has acted as the consumers' coordinator since it was read.
  */
 
-import { LIMITS, lruCache } from '@mendlog/core';
+import { chunksOf, LIMITS, lruCache } from '@mendlog/core';
 import type { ConsumerLeases } from '@mendlog/core/extensions';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
@@ -87,8 +87,7 @@ export class LeasePolls {
     const nowMs = this.#parts.runtime.now();
     const entries = leases.map(([partition, name]) => this.#entry(consumerId(partition, name)));
     const due = entries.filter(({ readMs }) => nowMs - readMs > AGE_MS_PER_LEASE * leases.length);
-    while (due.length > 0) {
-      const page = due.splice(0, READ_CONSUMERS_MAX);
+    for (const page of chunksOf(due, READ_CONSUMERS_MAX)) {
       const found = await this.#parts.stored.read(
         page.map(({ id }) => id),
         caller,

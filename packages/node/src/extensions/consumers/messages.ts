@@ -27,12 +27,27 @@ export const CALLER = {
 };
 
 /** The process that runs a consumer, and where the consumer begins if it is new. */
-export const RUNNER = {
+const RUNNER = {
   name: ConsumerName,
   owner: Id,
   leaseMs: z.number().min(CONSUMER_LEASE_MS).max(CONSUMER_LEASE_MS_MAX).optional(),
   from: z.union([z.enum(['start', 'end']), Counter]),
 };
+
+export const RenewRequest = z.object({
+  ...RUNNER,
+  ...CALLER,
+  partitionId: PartitionId,
+  /**
+   * The generation (a random ID that each reset changes) under which the caller is consuming. Absent if the caller asks
+   * to become the owner.
+   */
+  generation: Id.optional(),
+  cursor: CursorShape.optional(),
+  hasUsedTime: z.boolean().optional(),
+  release: z.boolean().optional(),
+});
+export type RenewRequest = z.output<typeof RenewRequest>;
 
 export const TakeRequest = z.object({
   ...RUNNER,

@@ -156,7 +156,7 @@ export class PatternDispatcher {
       request.isCaughtUp || (isReady && !partitions.hasBacklog(sweep, (name) => worker.wants(name)));
     const droppedTo = request.held.map((partition) => {
       const hold = partitions.holds.get(partition);
-      return hold?.owner === owner && !hold.isRevoked ? this.#parts.recentDrop(partition) : null;
+      return hold?.owner === owner && !hold.isRevoked ? this.#parts.polls.droppedTo(partition) : null;
     });
     const isNeeded = (hasMore && turns.length === picked.length) || partitions.holdsUpSweep(owner);
     return { turns, droppedTo, refused, isCaughtUp, isNeeded };

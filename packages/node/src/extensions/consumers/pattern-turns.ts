@@ -8,6 +8,7 @@ import { type ConsumerStore, consumerId, type Progress, type StoredConsumer } fr
 import type { DuePartitions, Hold } from './due-partitions.ts';
 import { withFirstPages } from './first-pages.ts';
 import { newPosition } from './first-run.ts';
+import type { LeasePolls } from './lease-polls.ts';
 import type { CommitRequest, TakeResponse, Turn } from './messages.ts';
 import type { PatternWorker } from './pattern-worker.ts';
 import { committed, isAhead, leaseOf, refusalOf } from './positions.ts';
@@ -16,16 +17,15 @@ import type { ReplicaStores } from './replica-stores.ts';
 export interface TurnParts extends Uses<'runtime' | 'store' | 'records'> {
   readonly stored: ConsumerStore;
   readonly stores: ReplicaStores;
-  /** Whether a process that consumes only this partition holds the position. */
-  readonly isLeased: (id: string, found: StoredConsumer) => boolean;
+  /** The leases of the processes that consume only one partition, and the drops as this node knows them. */
+  readonly polls: Pick<LeasePolls, 'isLeased' | 'droppedTo'>;
   /** Whether a call of such a process, or of an administrator, is changing the position. */
   readonly isChanging: (id: string) => boolean;
   readonly ignoresTime: (
     positions: readonly (readonly [id: string, cursor: Cursor | undefined])[],
   ) => Promise<boolean[]>;
-  /** The counter up to which a drop has removed a partition's records: as this node knows it, and as the cluster does. */
-  readonly recentDrop: (partition: string) => number;
-  readonly droppedTo: (partition: string) => Promise<number>;
+  /** The counter up to which a drop has removed a partition's records, as the cluster knows it. */
+  readonly drops: { droppedTo(partition: string): Promise<number> };
 }
 
 interface Grant {
@@ -45,7 +45,7 @@ export async function grantTurns(
   partitions: DuePartitions,
   { worker, holds, expectCurrent }: Grant,
 ): Promise<Pick<TakeResponse, 'turns' | 'refused'>> {
-  const { runtime, store, stored, stores, isLeased, isChanging, ignoresTime, recentDrop, droppedTo } = parts;
+  const { runtime, store, stored, stores, polls, drops, isChanging, ignoresTime } = parts;
   const { caller, request } = worker;
   const picked = holds.map(({ due }) => due.partition);
   // A call that begins from now on sees the hold. An earlier one may grant a lease that the read below misses.
@@ -64,7 +64,7 @@ export async function grantTurns(
     else if (refusal !== undefined) {
       worker.refused.set(partition, runtime.now() + REST_MS.refused);
       refused.push({ partition, error: refusal.toShape() });
-    } else if (wasChanging[i] || (found !== undefined && isLeased(id, found))) {
+    } else if (wasChanging[i] || (found !== undefined && polls.isLeased(id, found))) {
       const { position = 0 } = found ?? {};
       partitions.progressed(hold, position, !wasChanging[i] && position >= head, undefined);
       partitions.rests.set(partition, runtime.now() + REST_MS.leased);
@@ -83,8 +83,8 @@ export async function grantTurns(
       // A drop is not reported as a change, so it may be newer than the report.
       const trimmedTo = Math.max(due.trimmedTo, store.trimmedTo(partition));
       const isOvertaken =
-        trimmedTo > Math.max(progress.position, progress.startsAfter ?? 0, recentDrop(partition));
-      const dropped = isOvertaken ? await droppedTo(partition) : recentDrop(partition);
+        trimmedTo > Math.max(progress.position, progress.startsAfter ?? 0, polls.droppedTo(partition));
+      const dropped = isOvertaken ? await drops.droppedTo(partition) : polls.droppedTo(partition);
       return { partition, turn, ...leaseOf(progress, ignoring[i] === true, dropped) };
     }),
   );

@@ -7,13 +7,13 @@ import { mutation, query } from '../../api/calls/json-call.ts';
 import { WRITE_ERRORS } from '../../api/calls/records/procedures.ts';
 import { Position } from '../../api/calls/time-input.ts';
 import { mutation as binaryMutation } from '../../protocol/binary-call.ts';
-import { ConsumerName, CursorShape, PageLimit, PartitionId } from '../../protocol/schemas.ts';
+import { ConsumerName, PageLimit, PartitionId } from '../../protocol/schemas.ts';
 import {
   CALLER,
   CommitRequest,
   ConsumerState,
   Id,
-  RUNNER,
+  RenewRequest,
   TakeRequest,
   type TakeResponse,
   TokenIds,
@@ -108,18 +108,15 @@ export const consuming = {
    * Acquires or renews a consumer's lease, and commits its cursor. If the response has no `lease`, the caller does not
    * hold the lease and has to acquire it again.
    */
-  renew: binaryMutation(
-    z.object({
-      ...RUNNER,
-      ...CALLER,
-      partitionId: PartitionId,
-      generation: Id.optional(),
-      cursor: CursorShape.optional(),
-      hasUsedTime: z.boolean().optional(),
-      release: z.boolean().optional(),
-    }),
-    { needs: 'read', route: ROUTE, scope: 'partition', audit: false, forwardsCaller: true },
-  ).returns<{ readonly lease?: Lease | undefined }>(),
+  renew: binaryMutation(RenewRequest, {
+    needs: 'read',
+    route: ROUTE,
+    scope: 'partition',
+    audit: false,
+    forwardsCaller: true,
+  }).returns<{
+    readonly lease?: Lease | undefined;
+  }>(),
 
   /**
    * Renews many leases at once. Returns, for each, its `droppedTo` (see Lease), or null if the caller has to use

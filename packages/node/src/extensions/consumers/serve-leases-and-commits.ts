@@ -20,7 +20,7 @@ import {
 } from './consumer-store.ts';
 import { LeaseElection } from './lease-election.ts';
 import { LeasePolls } from './lease-polls.ts';
-import type { ConsumerState } from './messages.ts';
+import type { ConsumerState, RenewRequest } from './messages.ts';
 import { partitionHeads } from './partition-heads.ts';
 import { PatternConsumers } from './pattern-consumers.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
@@ -39,22 +39,7 @@ interface Named {
 }
 
 type Holder = Pick<Progress, 'principal' | 'owner' | 'leaseMs'>;
-type Start = 'start' | 'end' | number;
-
-export interface Renewal extends Named, OriginalCaller {
-  readonly owner: string;
-  readonly leaseMs?: number | undefined;
-  /**
-   * The generation (a random ID that each reset changes) under which the caller is consuming. Absent if the caller asks
-   * to become the owner.
-   */
-  readonly generation?: string | undefined;
-  readonly cursor?: Cursor | undefined;
-  readonly hasUsedTime?: boolean | undefined;
-  /** Where the consumer begins, if this call creates it. */
-  readonly from: Start;
-  readonly release?: boolean | undefined;
-}
+type Start = RenewRequest['from'];
 
 interface ListRequest {
   /** Lists only the consumers whose ID, `PARTITION/NAME`, begins with this text. */
@@ -85,11 +70,9 @@ export class ConsumerRegistry {
       ...options,
       stored: this.stored,
       stores: new ReplicaStores(options),
-      isLeased: (id, found) => this.polls.isLeased(id, found),
+      polls: this.polls,
       isChanging: (id) => this.#mutex.count(id) > 0,
       ignoresTime: (positions) => this.#ignoresTime(positions),
-      recentDrop: (partition) => this.polls.droppedTo(partition),
-      droppedTo: (partition) => options.drops.droppedTo(partition),
       expectRoom: () => this.#expectRoom(),
     });
   }
@@ -98,7 +81,7 @@ export class ConsumerRegistry {
    * Acquires, renews or releases a consumer's lease, and stores any commit. Creates the consumer if necessary. Resolves
    * to undefined if the caller does not get the lease.
    */
-  renew(renewal: Renewal, caller: RequestCaller): Promise<Lease | undefined> {
+  renew(renewal: RenewRequest & OriginalCaller, caller: RequestCaller): Promise<Lease | undefined> {
     const { partitionId: partition, name, owner, leaseMs, generation, cursor, release } = renewal;
     const original = originalCallerOf(caller.identity, renewal);
     return this.#with(renewal, caller, async (id, found) => {
@@ -304,15 +287,14 @@ export class ConsumerRegistry {
 
   /** At the limit, removes stopped consumers of dropped partitions. Resolves to whether another may be created. */
   async #makeRoom(): Promise<boolean> {
-    const ids = await this.stored.allIds();
-    const max = LIMITS.consumersMax - (await this.stored.patternKeys('')).length;
-    if (ids.length < max) return true;
+    const { ids, used } = await this.stored.count();
+    if (used < LIMITS.consumersMax) return true;
     let removed = 0;
     for (let at = 0; at < ids.length && removed < RECLAIMED_MAX; at += RECLAIMED_MAX)
       removed += await this.countReclaimable(ids.slice(at, at + RECLAIMED_MAX), (id) =>
         this.stored.delete(id).finally(() => this.polls.invalidate(id)),
       );
-    return ids.length - removed < max;
+    return used - removed < LIMITS.consumersMax;
   }
 
   /**

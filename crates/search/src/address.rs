@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 pub fn parse_address(text: &[u8]) -> Option<IpAddr> {
     let text = str::from_utf8(text).ok()?;
     let host = |text: &str| {
-        let bare = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(text);
+        let bare = text.strip_circumfix('[', ']').unwrap_or(text);
         bare.split('%').next()?.parse::<IpAddr>().ok()
     };
     // PostgreSQL writes 10.0.0.1(5432).

@@ -145,7 +145,7 @@ impl Bound {
             && matches!(self.value, Value::Number(_) | Value::Quantity(..))
             && text.iter().all(|byte| byte.is_ascii_digit() || b".,: -".contains(byte))
             && text.windows(2).any(|pair| matches!(pair, b", " | b": "))
-            && words.map(|word| word.strip_suffix(b",").unwrap_or(word)).any(|word| self.admits(word))
+            && words.map(|word| word.trim_suffix(b",")).any(|word| self.admits(word))
     }
 }
 

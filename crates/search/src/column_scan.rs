@@ -163,10 +163,9 @@ fn keep_first(view: &View, selection: &mut Selection) -> Result<()> {
     let mut certain = Vec::from_iter(matches.iter().map(rank).filter(|&own| (own as f64) < edge));
     let Some(excess) = certain.len().checked_sub(*limit) else { return Ok(()) };
     let lowest = *certain.select_nth_unstable(excess).1;
-    matches
-        .iter()
-        .filter(|row| rank(row) < lowest)
-        .for_each(|&row| selection.verdicts[row as usize] = Verdict::No);
+    for &row in matches.iter().filter(|row| rank(row) < lowest) {
+        selection.verdicts[row as usize] = Verdict::No;
+    }
     Ok(())
 }
 

@@ -67,7 +67,7 @@ pub fn letters_of(text: &[u8]) -> u32 {
 }
 
 pub fn ensure(condition: bool) -> Result<()> {
-    if condition { Ok(()) } else { Err(Fault::Corrupt) }
+    condition.ok_or(Fault::Corrupt)
 }
 
 #[derive(Serialize, Deserialize)]

@@ -153,6 +153,12 @@ impl Fields {
         self.write(|out| crate::texts::append_short(out, text))
     }
 
+    /// Stores a copy of a text that is about to be parsed.
+    #[inline(always)]
+    pub fn store_source<'a>(&mut self, bytes: &'a [u8]) -> Source<'a> {
+        Source { bytes, start: self.store(bytes).start }
+    }
+
     #[inline(always)]
     pub fn write(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> Span {
         let start = self.text.len() as u32;
@@ -186,9 +192,16 @@ impl Fields {
         self.list.push(Field { name, value, kind, prefix_length: 0 });
     }
 
+    /// Adds a field whose name is not in the buffer yet.
+    #[inline(always)]
+    pub fn push_named(&mut self, name: &[u8], value: Span, kind: Kind) {
+        let name = self.store(name);
+        self.push(name, value, kind);
+    }
+
     /// Removes fields by name, from the one at `first` on.
     pub fn remove_from(&mut self, first: usize, is_removed: impl Fn(&[u8]) -> bool) {
-        let name_of = |field: &Field| &self.text[field.name.start as usize..field.name.end as usize];
+        let name_of = |field: &Field| &self.text[field.name.range()];
         self.list.extract_if(first.., |field| is_removed(name_of(field))).for_each(drop);
     }
 

@@ -76,24 +76,22 @@ pub struct Event {
 /// Whether a line can have this field without containing its name.
 pub fn is_layout_field(name: &[u8]) -> bool {
     let headers = layouts::LAYOUTS.iter().map(|layout| &layout.steps);
-    headers
-        .chain(requests::REQUESTS.iter().map(|(.., steps)| steps))
-        .any(|steps| layout::has_field(steps, name))
+    let requests = requests::REQUESTS.iter().map(|(.., steps)| steps);
+    headers.chain(requests).any(|steps| layout::has_field(steps, name))
 }
 
 /// Detects the format of a line and appends its fields to `fields`. Returns the detected event, and the span
 /// of the raw line in `fields`.
 pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
-    let record = Source { bytes: line, start: fields.store(line).start };
+    let record = fields.store_source(line);
     let Some((text, labels)) = added_fields::split(line) else {
         return (with_inferred(fields, |fields| read_coloured(record, fields)), record.span());
     };
     let mut decoded = Decoded::default();
     let mut line = record.part(text.raw);
     if text.has_escapes {
-        let (bytes, escaped) = (text.text(&mut decoded), line.span());
-        line = Source { bytes, start: fields.store(bytes).start };
-        fields.trace.unescaped.push((line.span(), escaped));
+        line = fields.store_source(text.text(&mut decoded));
+        fields.trace.unescaped.push((line.span(), record.span_of(text.raw)));
     }
     let read = |fields: &mut Fields| read_coloured(line, fields);
     (with_inferred(fields, |fields| added_fields::read(record.part(labels), fields, read)), line.span())
@@ -106,9 +104,7 @@ fn read_coloured(line: Source, fields: &mut Fields) -> Event {
         return read_line(line, fields, 0);
     }
     fields.trace.has_colours = true;
-    let plain = without_colours(line.bytes);
-    let start = fields.store(&plain).start;
-    read_line(Source { bytes: &plain, start }, fields, 0)
+    read_line(fields.store_source(&without_colours(line.bytes)), fields, 0)
 }
 
 /// Calls `read`, then adds the inferred fields: aliases of the fields that were read, and the fields of a
@@ -138,7 +134,7 @@ fn with_inferred(fields: &mut Fields, read: impl FnOnce(&mut Fields) -> Event) -
 }
 
 fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
-    let line = line.part(line.bytes.strip_prefix(crate::record::BOM).unwrap_or(line.bytes).trim_ascii());
+    let line = line.part(line.bytes.trim_prefix(crate::record::BOM).trim_ascii());
     if depth > DEPTH_MAX {
         return Event { message: line.span(), ..Event::default() };
     }
@@ -251,7 +247,7 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
         fields.keep_last(first);
     }
     let decoded = (event.format == "syslog").then(|| octal::decoded(rest.bytes, Certainty::Likely)).flatten();
-    let rest = decoded.as_deref().map_or(rest, |bytes| Source { bytes, start: fields.store(bytes).start });
+    let rest = decoded.as_deref().map_or(rest, |bytes| fields.store_source(bytes));
     let header = first..fields.list.len();
     let mut event = read_body(event, body, [line, rest], fields, depth);
     if event.level.is_none() && !matches!(body, Some(Body::Line)) && crashes::is_report(rest.bytes) {

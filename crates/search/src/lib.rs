@@ -54,9 +54,7 @@ use std::ops::{Range, RangeInclusive};
 
 pub use column_scan::ColumnScan;
 pub use columns::stream_cache::forget_streams;
-use format::custom::CustomFormat;
 use program::Program;
-use query::require_words;
 pub use texts::seed_hashes;
 use tokens::Required;
 
@@ -104,9 +102,7 @@ pub struct Batch<'a> {
 /// offset and the text of an error in the query, 2 for malformed input, 3 before the text of an exceeded
 /// limit, or 4 for a corrupt block.
 pub fn search(program: &[u8], batch: &Batch) -> Vec<u8> {
-    encode(with_program(program, |Program { query, pipeline, format }| {
-        scan::scan(query, pipeline, format.as_ref(), batch)
-    }))
+    encode(with_program(program, |program| scan::scan(program, batch)))
 }
 
 /// Merges the partial results of `program` (see pipe.rs), after a status as in [`search`].
@@ -118,11 +114,7 @@ pub fn merge_partials(program: &[u8], partials: &[u8], finishes: bool) -> Vec<u8
 pub fn required_tokens(program: &[u8]) -> Vec<u8> {
     encode(with_program(program, |program| {
         let mut required = Required::default();
-        if program.format.as_ref().is_some_and(CustomFormat::adds_fields) {
-            require_words(&program.query, &mut required);
-        } else {
-            program.query.require(&mut required);
-        }
+        program.query.require(program.adds_fields(), &mut required);
         Ok([vec![0; 4], le_bytes(&required.0)].concat())
     }))
 }

@@ -16,7 +16,7 @@ pub struct Number<Digits> {
 impl<'a> Number<&'a [u8]> {
     /// Parses a number in JSON syntax. Leading zeros are also accepted.
     pub fn parse(text: &'a [u8]) -> Option<Self> {
-        let unsigned = text.strip_prefix(b"-").unwrap_or(text);
+        let unsigned = text.trim_prefix(b"-");
         let whole = digit_count(unsigned)?;
         let length = match &unsigned[whole..] {
             [b'.', fraction @ ..] => whole + 1 + digit_count(fraction)?,
@@ -45,38 +45,30 @@ impl<'a> Number<&'a [u8]> {
     pub fn to_owned(&self) -> Number<Vec<u8>> {
         Number { sign: self.sign, magnitude: self.magnitude, digits: self.digits.to_vec() }
     }
+}
 
+impl<Digits: AsRef<[u8]>> Number<Digits> {
     /// Returns the first `count` significant digits as an integer, padded with trailing zeros. `count` must
     /// be at most 18.
     pub fn leading(&self, count: i64) -> i64 {
-        let mut digits = significant(self.digits);
+        let mut digits = self.digits();
         (0..count).fold(0, |value, _| value * 10 + i64::from(digits.next().unwrap_or(0)))
     }
 
     pub fn digits(&self) -> impl Iterator<Item = u8> {
-        significant(self.digits)
+        self.digits.as_ref().iter().filter(|&&digit| digit != b'.').map(|digit| digit - b'0')
     }
 
     pub fn compare(&self, other: &Number<Vec<u8>>) -> Ordering {
-        let absolute = self
-            .magnitude
-            .cmp(&other.magnitude)
-            .then_with(|| significant(self.digits).cmp(significant(&other.digits)));
+        let absolute = self.magnitude.cmp(&other.magnitude).then_with(|| self.digits().cmp(other.digits()));
         self.sign.cmp(&other.sign).then(if self.sign < 0 { absolute.reverse() } else { absolute })
     }
-}
 
-impl Number<Vec<u8>> {
     /// Returns the approximate value as a float.
     pub fn to_float(&self) -> f64 {
-        let leading =
-            Number { sign: self.sign, magnitude: self.magnitude, digits: &self.digits[..] }.leading(18);
+        let leading = self.leading(18);
         f64::from(self.sign) * (leading as f64 / 1e18) * 10_f64.powi(self.magnitude.clamp(-400, 400) as i32)
     }
-}
-
-fn significant(digits: &[u8]) -> impl Iterator<Item = u8> {
-    digits.iter().filter(|&&digit| digit != b'.').map(|digit| digit - b'0')
 }
 
 /// The number of leading digits, if there are any.
@@ -85,8 +77,13 @@ pub fn digit_count(text: &[u8]) -> Option<usize> {
 }
 
 pub fn small_integer(digits: &[u8]) -> Option<i64> {
-    (digit_count(digits)? == digits.len() && digits.len() <= EXPONENT_DIGITS_MAX)
-        .then(|| digits.iter().fold(0, |value, digit| value * 10 + i64::from(digit - b'0')))
+    (digit_count(digits)? == digits.len() && digits.len() <= EXPONENT_DIGITS_MAX).then(|| value_of(digits))
+}
+
+/// The value of at most 18 ASCII digits.
+#[inline(always)]
+pub fn value_of<'a>(digits: impl IntoIterator<Item = &'a u8>) -> i64 {
+    digits.into_iter().fold(0, |value, digit| value * 10 + i64::from(digit - b'0'))
 }
 
 pub const POWERS_OF_TEN: [i64; 16] = {
@@ -126,7 +123,7 @@ pub fn parse_float(text: &[u8]) -> Option<f64> {
 /// Whether the text is a number without an exponent or needless zeros.
 #[inline]
 pub fn is_canonical(text: &[u8]) -> bool {
-    let unsigned = text.strip_prefix(b"-").unwrap_or(text);
+    let unsigned = text.trim_prefix(b"-");
     match digit_count(unsigned).map(|count| unsigned.split_at(count)) {
         None | Some(([b'0', _, ..], _)) => false,
         Some((_, [b'.', digits @ .., b'1'..=b'9'])) => digits.iter().all(u8::is_ascii_digit),

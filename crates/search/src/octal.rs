@@ -5,6 +5,7 @@
 use memchr::memchr_iter;
 
 use crate::format::level::Level;
+use crate::texts::split_while;
 
 const LENGTH: usize = 4;
 
@@ -73,12 +74,11 @@ fn ends_in_level(text: &[u8]) -> bool {
 
 /// Whether `text` starts with a date, a time of day, or a number that another tab follows.
 fn is_numeric_column(text: &[u8]) -> bool {
-    let length = text.iter().take_while(|byte| matches!(byte, b'-'..=b':')).count();
-    let (number, rest) = text.split_at(length);
+    let (number, rest) = split_while(text, |byte| matches!(byte, b'-'..=b':'));
     matches!(
         number,
         [b'1' | b'2', _, _, _, b'-' | b'/', _, _, b'-' | b'/', ..] | [_, _, b':', _, _, b':', ..]
-    ) || length > 0 && leading(rest) == Some(b'\t')
+    ) || !number.is_empty() && leading(rest) == Some(b'\t')
 }
 
 pub fn has_escape(text: &[u8]) -> bool {

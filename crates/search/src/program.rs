@@ -32,6 +32,10 @@ impl Program {
         if reader.is_empty() { Ok(Self { query, pipeline, format }) } else { Err(Error::Malformed) }
     }
 
+    pub fn adds_fields(&self) -> bool {
+        self.format.as_ref().is_some_and(CustomFormat::adds_fields)
+    }
+
     pub fn pattern_bytes_max(&self) -> usize {
         self.query.pattern_bytes_max() + self.pipeline.pattern_bytes_max()
     }

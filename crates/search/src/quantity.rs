@@ -1,5 +1,7 @@
 //! Durations and sizes, such as `1m30s` and `1.5 MiB`.
 
+use crate::texts::split_while;
+
 #[derive(Clone, Copy, PartialEq)]
 pub enum Dimension {
     Duration,
@@ -26,7 +28,7 @@ const NAME_UNITS: [(&[&str], f64); 4] = [
 
 impl Quantity {
     pub fn parse(text: &[u8]) -> Option<Self> {
-        let mut rest = text.strip_prefix(b"-").unwrap_or(text);
+        let mut rest = text.trim_prefix(b"-");
         if text.len() > LENGTH_MAX || !rest.first()?.is_ascii_digit() {
             return None;
         }
@@ -35,8 +37,7 @@ impl Quantity {
         while !rest.is_empty() {
             let (number, after) =
                 rest.split_at(rest.iter().position(|byte| !matches!(byte, b'0'..=b'9' | b'.'))?);
-            let (unit, after) =
-                after.split_at(after.iter().position(u8::is_ascii_digit).unwrap_or(after.len()));
+            let (unit, after) = split_while(after, |byte| !byte.is_ascii_digit());
             let (dimension, factor) = unit_of(str::from_utf8(unit.trim_ascii()).ok()?)?;
             if *found.get_or_insert(dimension) != dimension {
                 return None;

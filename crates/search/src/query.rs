@@ -61,10 +61,12 @@ impl Query {
         }
     }
 
-    pub fn require(&self, required: &mut Required) {
+    /// Appends the tokens that every match must contain. With `adds_fields`, only terms that name no field
+    /// count: the fields of a custom format may be parts of tokens, and need not be named in the line.
+    pub fn require(&self, adds_fields: bool, required: &mut Required) {
         let operands = match self {
-            Self::Term(term) => return term.require(required),
-            Self::Not(_) => return required.all(0),
+            Self::Term(term) if term.field.is_empty() || !adds_fields => return term.require(required),
+            Self::Term(_) | Self::Not(_) => return required.all(0),
             Self::And(operands) => {
                 required.all(operands.len());
                 operands
@@ -74,7 +76,7 @@ impl Query {
                 operands
             }
         };
-        operands.iter().for_each(|operand| operand.require(required));
+        operands.iter().for_each(|operand| operand.require(adds_fields, required));
     }
 
     /// Prefilter for `select`: returns false if the stored bytes show that the record's row would not be
@@ -102,24 +104,6 @@ impl Query {
             }
             Self::Or(operands) => Ok(without(rows.clone(), &operands.iter_mut().try_fold(rows, reject)?)),
         }
-    }
-}
-
-/// Appends the tokens that every match must contain, using only the terms that name no field. Replaces
-/// `Query::require` for a custom format that adds fields, which may be parts of tokens and need not be named
-/// in the line.
-pub fn require_words(query: &Query, required: &mut Required) {
-    match query {
-        Query::Term(term) if term.field.is_empty() => term.require(required),
-        Query::And(operands) => {
-            required.all(operands.len());
-            operands.iter().for_each(|operand| require_words(operand, required));
-        }
-        Query::Or(operands) => {
-            required.any(operands.len());
-            operands.iter().for_each(|operand| require_words(operand, required));
-        }
-        _ => required.all(0),
     }
 }
 

@@ -22,6 +22,11 @@ impl<'a> Reader<'a> {
         (0..self.number()?).map(|_| read(self)).collect()
     }
 
+    /// Reads an index into `choices`.
+    pub fn one_of<Item: Copy>(&mut self, choices: &[Item]) -> Result<Item, Error> {
+        choices.get(self.number()? as usize).copied().ok_or(Error::Malformed)
+    }
+
     pub fn flag(&mut self) -> Result<bool, Error> {
         Ok(self.number()? != 0)
     }
@@ -42,8 +47,6 @@ impl<'a> Reader<'a> {
 
     pub fn slice(&mut self) -> Result<&'a [u8], Error> {
         let length = self.number()? as usize;
-        let (bytes, rest) = self.rest.split_at_checked(length).ok_or(Error::Malformed)?;
-        self.rest = rest;
-        Ok(bytes)
+        self.rest.split_off(..length).ok_or(Error::Malformed)
     }
 }

@@ -154,5 +154,5 @@ pub fn is_time_name(name: &[u8]) -> bool {
 
 fn line_of<'a>(value: &'a [u8], unwrapped: &'a Decoded, is_wrapped: Option<bool>) -> &'a [u8] {
     let line = if is_wrapped == Some(true) { unwrapped.bytes() } else { value };
-    line.strip_prefix(BOM).unwrap_or(line)
+    line.trim_prefix(BOM)
 }

@@ -1,10 +1,9 @@
 //! Runs a query over a batch of frames. The result is that of matches.rs, with the rows or followed by a partial
 //! result. An aggregate reports no matches.
 
-use crate::format::custom::CustomFormat;
 use crate::matches::Matches;
-use crate::pipe::{Partial, Pipeline};
-use crate::query::Query;
+use crate::pipe::Partial;
+use crate::program::Program;
 use crate::record::Record;
 use crate::table::Table;
 use crate::table::load::Loader;
@@ -21,18 +20,14 @@ const FIELD_BYTES: usize = 24;
 /// and may consist entirely of escapes.
 const ROW_BYTES_MAX: usize = 48 << 20;
 
-pub fn scan(
-    query: &mut Query,
-    pipeline: &mut Pipeline,
-    format: Option<&CustomFormat>,
-    batch: &Batch,
-) -> Result<Vec<u8>, Error> {
+pub fn scan(program: &mut Program, batch: &Batch) -> Result<Vec<u8>, Error> {
+    let adds_fields = program.adds_fields();
+    let (query, pipeline, format) = (&mut program.query, &mut program.pipeline, program.format.as_ref());
     let loader =
         Loader { partition: batch.partition, zone: Zone(batch.zone), format, built_in: pipeline.built_in };
     let (mut matches, mut rows, mut partial) = (Matches::default(), Vec::new(), None);
     let mut record = Record::new(batch.frames);
     let mut frames = crate::frame::frames(batch.frames, batch.ends).peekable();
-    let adds_fields = format.is_some_and(CustomFormat::adds_fields);
     query.start_batch();
     let mut table = Table { frames: batch.frames, adds_fields, ..Table::default() };
     // Growing these step by step would take a tenth of the time of a simple query.

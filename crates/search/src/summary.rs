@@ -16,7 +16,6 @@ use crate::fields::{Fields, Kind, Span};
 use crate::format::detect;
 use crate::readable::{may_differ, readable};
 use crate::record::Record;
-use crate::table::cell::Value;
 use crate::texts::hasher;
 use crate::time::{EventTime, TimeSpan};
 use crate::time_source::FALLBACK_TOKEN;
@@ -66,16 +65,8 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
     encoder.iter().flat_map(Encoder::distinct_pieces).for_each(add_tokens);
     let columns = encoder.and_then(|encoder| encoder.finish(frames, ends)).unwrap_or_default();
     let count = (hashes.len() as u32).to_le_bytes();
-    Ok([
-        &[0; 4][..],
-        &count,
-        &all.encode(),
-        &absolute.encode(),
-        &local.encode(),
-        hashes.as_flattened(),
-        &columns,
-    ]
-    .concat())
+    let times = [all, absolute, local].map(|span| span.encode()).concat();
+    Ok([&[0; 4][..], &count, &times, hashes.as_flattened(), &columns].concat())
 }
 
 /// Returns the field names, values and message as filters see them, separated by spaces. With escapes decoded
@@ -84,7 +75,7 @@ fn decoded_fields(fields: &Fields, message: Span) -> Vec<u8> {
     let (mut out, mut decoded) = (Vec::new(), Decoded::default());
     let spans = fields.list.iter().flat_map(|field| [(field.name, Kind::Text), (field.value, field.kind)]);
     for (span, kind) in spans.chain([(message, Kind::Text)]) {
-        Value { text: fields.get(span), kind }.visit_leaves(&mut |leaf| {
+        kind.visit_leaves(fields.get(span), &mut |leaf| {
             let text = leaf.text(&mut decoded);
             for form in readable(text).as_deref().into_iter().chain([text]) {
                 out.extend_from_slice(form);

@@ -70,7 +70,7 @@ impl Table<'_> {
         self.rows = selection.iter().map(|&index| std::mem::take(&mut self.rows[index])).collect();
     }
 
-    pub fn push_row<'b>(&mut self, cells: impl Iterator<Item = (&'b [u8], &'b Cell)>) {
+    pub fn push_row<'n, 'c>(&mut self, cells: impl Iterator<Item = (&'n [u8], &'c Cell)>) {
         let first = self.fields.list.len();
         for (name, cell) in cells {
             let (name, value) = (self.fields.store(name), self.fields.store(&cell.text));
@@ -115,7 +115,7 @@ impl Table<'_> {
     }
 
     pub fn short_name(&self, field: &Field) -> Option<&[u8]> {
-        (field.prefix_length > 0).then(|| &self.fields.get(field.name)[usize::from(field.prefix_length)..])
+        (field.prefix_length > 0).then(|| self.fields.short_name(field))
     }
 
     /// Returns the row's last field called `name`, since the last duplicate wins in JSON. Falls back to the
@@ -164,7 +164,7 @@ impl Table<'_> {
         visit: &mut dyn FnMut(Leaf) -> Option<()>,
     ) -> Option<bool> {
         if is_within(name, path) {
-            self.value_of(field).visit_leaves(visit)?;
+            field.kind.visit_leaves(self.fields.get(field.value), visit)?;
         } else if field.kind == Kind::Json && is_within(path, name) {
             self.fields.work.add(10 * field.value.range().len());
             let mut below = |cursor: &mut Cursor| cursor.leaves(&mut |leaf| visit(leaf));

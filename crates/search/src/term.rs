@@ -125,7 +125,7 @@ impl Term {
                 let is_record = stored.is_some() || table.find(row, b"_raw").is_some();
                 let is_skipped = if stored.is_some() { is_built_in } else { is_derived };
                 let mut own = table.entries(row).filter(|(name, _)| !(is_record && is_skipped(name)));
-                own.try_for_each(|(_, value)| value.visit_leaves(&mut visit));
+                own.try_for_each(|(_, value)| value.kind.visit_leaves(value.text, &mut visit));
             } else {
                 table.visit_leaves(row, &self.field, &mut visit);
             }

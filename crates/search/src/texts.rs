@@ -64,6 +64,12 @@ pub fn is_same(a: &[u8], b: &[u8]) -> bool {
         && a.as_chunks().0.iter().zip(b.as_chunks().0).all(is_equal)
 }
 
+/// Splits `text` into the leading bytes that `belongs` accepts, and the rest.
+#[inline(always)]
+pub fn split_while(text: &[u8], belongs: impl Fn(&u8) -> bool) -> (&[u8], &[u8]) {
+    text.split_at(text.iter().take_while(|byte| belongs(byte)).count())
+}
+
 #[derive(Default, Serialize, Deserialize)]
 pub struct Texts {
     #[serde(with = "serde_bytes")]

@@ -1,6 +1,6 @@
 //! Times in records, in milliseconds since 1970.
 
-use crate::number::{Number, digit_count, small_integer};
+use crate::number::{Number, digit_count, small_integer, value_of};
 use crate::zone::DAY_MS;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -137,9 +137,7 @@ impl Parts<'_> {
         if !separators.is_empty() && !self.take(separators) {
             return None;
         }
-        let (digits, rest) = self.0.split_at_checked(width)?;
-        self.0 = rest;
-        small_integer(digits).filter(|&number| number <= max)
+        small_integer(self.0.split_off(..width)?).filter(|&number| number <= max)
     }
 
     fn time_of_day_ms(&mut self) -> Option<i64> {
@@ -147,13 +145,8 @@ impl Parts<'_> {
         if self.take(b":") {
             time_ms += self.number(b"", 2, 60)? * 1000;
             if self.take(b".,") {
-                let (fraction, rest) = self.0.split_at(digit_count(self.0)?);
-                self.0 = rest;
-                time_ms += fraction
-                    .iter()
-                    .zip([100, 10, 1])
-                    .map(|(digit, ms)| i64::from(digit - b'0') * ms)
-                    .sum::<i64>();
+                let fraction = self.0.split_off(..digit_count(self.0)?)?;
+                time_ms += value_of(fraction.iter().chain(b"00").take(3));
             }
         }
         Some(time_ms)

@@ -22,7 +22,7 @@ impl Work {
 
     pub fn check(&self) -> Result<(), Error> {
         let problem = "the query takes too much work on these records; use fewer pipes and terms, put | fields before them, or simplify the partition's pattern";
-        (self.0.get() <= UNITS_MAX).then_some(()).ok_or(Error::TooLarge(problem))
+        (self.0.get() <= UNITS_MAX).ok_or(Error::TooLarge(problem))
     }
 
     /// Sorts `names`, and charges the budget for the sort and for one binary search per name. Fails without

@@ -136,10 +136,9 @@ impl<'a> Aggregator<'a> {
     fn project<'b>(&self, view: &View<'b>, selection: &mut Selection) -> Result<Projection<'b>> {
         let (block, inputs) = (view.block, &self.inputs);
         let columns = columns_of(view, &inputs.fields, selection)?;
-        columns
-            .iter()
-            .flat_map(|column| &column.stored)
-            .try_for_each(|column| selection.refine(block, column.grain))?;
+        for stored in columns.iter().flat_map(|column| &column.stored) {
+            selection.refine(block, stored.grain)?;
+        }
         match &inputs.time_buckets {
             Some(buckets) => view.refine_for_buckets(selection, buckets.starts())?,
             None if inputs.reads(b"_time") => selection.refine(block, Grain::Row)?,

@@ -2,14 +2,13 @@
 
 use super::select::Verdict::{self, Maybe, No};
 use super::select::are_all;
-use crate::bound::{Bound, GREATER, LESS, Value as BoundValue};
+use crate::bound::{Bound, GREATER, LESS, Value};
 use crate::columns::values::{Values, gather};
 use crate::columns::{Form, Result};
 use crate::escapes::{Decoded, unescaped};
 use crate::fields::Kind;
 use crate::number::Number;
 use crate::phrase::Phrase;
-use crate::table::cell::Value;
 use crate::term::Test;
 
 pub trait Probe {
@@ -137,7 +136,7 @@ impl<'a> FieldProbe<'a> {
 
     /// Returns a pivot in milliseconds, if the term compares the field with a time.
     pub fn time_pivot(&self) -> Option<Pivot> {
-        let Test::Compare(Bound { value: BoundValue::Instant(time), accepts }) = &self.test else {
+        let Test::Compare(Bound { value: Value::Instant(time), accepts }) = &self.test else {
             return None;
         };
         Pivot::around(time.ms as f64, 0.0, *accepts)
@@ -147,7 +146,7 @@ impl<'a> FieldProbe<'a> {
 impl Probe for FieldProbe<'_> {
     fn holds(&mut self, piece: &[u8], Form { escapes, kind, .. }: Form) -> Result<bool> {
         let mut result = Ok(false);
-        Value { text: unescaped(piece, escapes, &mut self.value), kind }.visit_leaves(&mut |leaf| {
+        kind.visit_leaves(unescaped(piece, escapes, &mut self.value), &mut |leaf| {
             result = self.test.holds_for_leaf(leaf, &mut self.leaf);
             matches!(result, Ok(false)).then_some(())
         });
@@ -162,7 +161,7 @@ impl Probe for FieldProbe<'_> {
             Test::Pattern(pattern) => {
                 Verdict::unless_no(pattern.literals.is_empty() || pattern.literals.iter().any(fits))
             }
-            Test::Compare(Bound { value: BoundValue::Text(text), accepts: crate::bound::EQUAL }) => {
+            Test::Compare(Bound { value: Value::Text(text), accepts: crate::bound::EQUAL }) => {
                 Verdict::unless_no(fits(text))
             }
             _ => Maybe,
@@ -173,11 +172,10 @@ impl Probe for FieldProbe<'_> {
         match &self.test {
             // In a string, 5 is also a word of 5.25.
             Test::Phrase(phrase) if form.kind == Kind::Literal || are_integers => Pivot::of_phrase(phrase),
-            Test::Compare(Bound {
-                value: BoundValue::Number(number) | BoundValue::Quoted(number, _),
-                accepts,
-            }) => Pivot::around(number.to_float(), 0.0, *accepts),
-            Test::Compare(Bound { value: BoundValue::Quantity(bound, Some(unit)), accepts }) => {
+            Test::Compare(Bound { value: Value::Number(number) | Value::Quoted(number, _), accepts }) => {
+                Pivot::around(number.to_float(), 0.0, *accepts)
+            }
+            Test::Compare(Bound { value: Value::Quantity(bound, Some(unit)), accepts }) => {
                 Pivot::around(bound.millionths as f64 / 1e6 / unit, 1e-6 / unit, *accepts)
             }
             _ => None,

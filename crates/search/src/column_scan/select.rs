@@ -150,11 +150,8 @@ impl View<'_> {
             Query::Term(term) if term.field.is_empty() => return self.test_words(&mut term.test, grain),
             Query::Term(term) => return self.test_field(term, grain),
             Query::Not(operand) => {
-                return Ok(self
-                    .test_query(operand, grain)?
-                    .into_iter()
-                    .map(|verdict| [Yes, Maybe, No][verdict as usize])
-                    .collect());
+                let verdicts = self.test_query(operand, grain)?;
+                return Ok(verdicts.into_iter().map(|verdict| [Yes, Maybe, No][verdict as usize]).collect());
             }
             Query::And(operands) => (operands, Yes, No),
             Query::Or(operands) => (operands, No, Yes),
@@ -272,18 +269,11 @@ impl View<'_> {
             }
             let mut own = gather(&by_code, &block.codes(stored)?);
             if *templates != stored.templates {
-                combine(
-                    &mut own,
-                    &block
-                        .spread(block.by_class(|own| Verdict::of(templates.contains(own))), stored.grain)?,
-                    Verdict::min,
-                );
+                let has = block.by_class(|own| Verdict::of(templates.contains(own)));
+                combine(&mut own, &block.spread(has, stored.grain)?, Verdict::min);
             }
-            combine(
-                if stored.grain == Grain::Class { &mut by_class } else { &mut by_row },
-                &own,
-                Verdict::max,
-            );
+            let raised = if stored.grain == Grain::Class { &mut by_class } else { &mut by_row };
+            combine(raised, &own, Verdict::max);
         }
         combine(&mut by_row, &self.spread(by_class, grain)?, Verdict::max);
         Ok(by_row)
@@ -291,9 +281,7 @@ impl View<'_> {
 }
 
 fn raise(verdicts: &mut [Verdict], is_raised: &[bool], floor: Verdict) {
-    verdicts
-        .iter_mut()
-        .zip(is_raised)
-        .filter(|(_, is_raised)| **is_raised)
-        .for_each(|(verdict, _)| *verdict = floor.max(*verdict));
+    for (verdict, _) in verdicts.iter_mut().zip(is_raised).filter(|(_, is_raised)| **is_raised) {
+        *verdict = floor.max(*verdict);
+    }
 }

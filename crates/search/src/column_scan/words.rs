@@ -51,11 +51,8 @@ impl View<'_> {
                     self.test_each_word(&phrase.text, [phrase.guards_start, phrase.guards_end], grain)?;
                 // The quotes around a line that is stored as a string are not part of its text, nor is a byte order mark.
                 if starts_token(&phrase.text) && !phrase.text.contains(&b'"') && !are_all(&verdicts, No) {
-                    combine(
-                        &mut verdicts,
-                        &self.test_pieces(PieceProbe { phrase, in_escaped: None }, grain)?,
-                        Verdict::max,
-                    );
+                    let in_one_piece = self.test_pieces(PieceProbe { phrase, in_escaped: None }, grain)?;
+                    combine(&mut verdicts, &in_one_piece, Verdict::max);
                 }
             }
             Test::Pattern(pattern) if !pattern.literals.is_empty() => {
@@ -83,11 +80,8 @@ impl View<'_> {
             let phrase =
                 &mut Phrase::of_folded(word.to_vec(), index == 0 && !guards[0], index == last && !guards[1]);
             let in_escaped = Some(Phrase::of_folded(word.to_vec(), true, true));
-            combine(
-                &mut verdicts,
-                &self.test_pieces(PieceProbe { phrase, in_escaped }, grain)?,
-                Verdict::min,
-            );
+            let has_word = self.test_pieces(PieceProbe { phrase, in_escaped }, grain)?;
+            combine(&mut verdicts, &has_word, Verdict::min);
             if are_all(&verdicts, No) {
                 break;
             }

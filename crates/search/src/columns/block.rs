@@ -83,15 +83,12 @@ impl Column<'_> {
 
 impl<'a> Stored<'a> {
     fn of(index: usize, Entry { templates, storage, .. }: Entry<'a>) -> Option<Self> {
-        match storage {
-            Storage::PerClass(stream) => {
-                Some(Self { index, grain: Grain::Class, templates, stream, range: None })
-            }
-            Storage::PerRow(stream, range) => {
-                Some(Self { index, grain: Grain::Row, templates, stream, range })
-            }
-            Storage::Hidden | Storage::SameAs(_) => None,
-        }
+        let (grain, stream, range) = match storage {
+            Storage::PerClass(stream) => (Grain::Class, stream, None),
+            Storage::PerRow(stream, range) => (Grain::Row, stream, range),
+            Storage::Hidden | Storage::SameAs(_) => return None,
+        };
+        Some(Self { index, grain, templates, stream, range })
     }
 }
 

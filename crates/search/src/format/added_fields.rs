@@ -13,7 +13,7 @@ pub const START: &[u8] = br#"{"textPayload":"#;
 pub fn split(record: &[u8]) -> Option<(Leaf<'_>, &[u8])> {
     let mut cursor = Cursor::new(record.strip_prefix(START)?);
     let line = cursor.leaf().filter(|leaf| leaf.is_string)?;
-    let labels = cursor.rest().strip_prefix(br#","_labels":"#)?.strip_suffix(b"}")?;
+    let labels = cursor.rest().strip_circumfix(br#","_labels":"#, b"}")?;
     (labels.starts_with(b"{") && Cursor::new(labels).value_text()? == labels).then_some((line, labels))
 }
 

@@ -1,7 +1,7 @@
 //! Gives the structured log of a request the `status`, `method` and `path` of an access log, beside its own names.
 
 use super::words::is_method;
-use crate::fields::{Fields, Kind, Source, Span, is_within};
+use crate::fields::{Fields, Source, is_within};
 
 /// Whether a field of this name may show that its record is about a request.
 #[inline(always)]
@@ -121,17 +121,12 @@ pub fn add(fields: &mut Fields, first: usize) {
         }
     }
     if is_request {
-        add_alias(fields, b"status", status.filter(|_| !is_taken[0]));
-        add_alias(fields, b"method", method.filter(|_| !is_taken[1]));
-        add_alias(fields, b"path", path.filter(|_| !is_taken[2]));
-    }
-}
-
-#[inline(always)]
-fn add_alias(fields: &mut Fields, name: &[u8], value: Option<(Span, Kind)>) {
-    if let Some((value, kind)) = value {
-        let name = fields.store(name);
-        fields.push(name, value, kind);
+        let aliases = [("status", status), ("method", method), ("path", path)];
+        for ((name, found), is_taken) in aliases.into_iter().zip(is_taken) {
+            if !is_taken && let Some((value, kind)) = found {
+                fields.push_named(name.as_bytes(), value, kind);
+            }
+        }
     }
 }
 

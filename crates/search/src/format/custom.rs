@@ -20,7 +20,7 @@ use super::stated_time::StatedTime;
 use super::{Event, added_fields, detect, read_message, read_structured, with_inferred};
 use crate::Error;
 use crate::escapes::Decoded;
-use crate::fields::{Field, Fields, Kind, Source, Span, TextFields, is_within};
+use crate::fields::{Field, Fields, Kind, Span, TextFields, is_within};
 use crate::json::Leaf;
 use crate::readable::{may_have_colours, without_colours};
 use crate::reader::Reader;
@@ -64,9 +64,7 @@ impl CustomFormat {
                 let numbers = integer(&text).zip(integer(reader.slice()?));
                 Ok(Grade { text, numbers, level: Level::named(reader.slice()?).ok_or(Error::Malformed)? })
             })?,
-            text_fields: *[TextFields::Unstructured, TextFields::Off, TextFields::On]
-                .get(reader.number()? as usize)
-                .ok_or(Error::Malformed)?,
+            text_fields: reader.one_of(&[TextFields::Unstructured, TextFields::Off, TextFields::On])?,
         })
     }
 
@@ -79,8 +77,7 @@ impl CustomFormat {
     /// Returns the event and the span of the line itself.
     pub fn detect(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
         let Some((text, labels)) = added_fields::split(line) else { return self.detect_line(line, fields) };
-        let labels = Source { bytes: labels, start: fields.store(labels).start };
-        added_fields::read(labels, fields, |fields| {
+        added_fields::read(fields.store_source(labels), fields, |fields| {
             self.detect_line(text.text(&mut Decoded::default()), fields)
         })
     }
@@ -152,7 +149,7 @@ impl CustomFormat {
                 Some(values.map(|(name, value)| (name, respaced.original_of(value, line))).collect())
             })
             .or_else(|| read(line))?;
-        let (source, first) = (Source { bytes: line, start: fields.store(line).start }, fields.list.len());
+        let (source, first) = (fields.store_source(line), fields.list.len());
         let mut event = Event { message: source.span(), is_whole_line: true, ..Event::default() };
         if let Some((_, text)) = values.iter().find(|(name, _)| MESSAGE_FIELDS.contains(name)) {
             let text = source.part(text);

@@ -7,6 +7,7 @@ use super::precedence::Holder;
 use super::{DEPTH_MAX, Event, FIELDS_MAX, durations, read_structured, timestamp};
 use crate::fields::{Fields, Kind, Source};
 use crate::json::{Cursor, visit_below};
+use crate::texts::split_while;
 
 const SLOW_QUERY_FIELDS_MAX: usize = 100;
 
@@ -57,7 +58,7 @@ pub fn read_windows_event(line: Source, fields: &mut Fields) {
     for element in line.bytes.split(|&byte| byte == b'<').take(FIELDS_MAX) {
         let Some(end) = memchr::memchr(b'>', element) else { continue };
         let (tag, text) = (&element[..end], element[end + 1..].trim_ascii());
-        let name = &tag[..tag.iter().take_while(|byte| byte.is_ascii_alphanumeric()).count()];
+        let (name, _) = split_while(tag, u8::is_ascii_alphanumeric);
         let (name, value) = match (name, tag.split(|byte| matches!(byte, b'"' | b'\'')).nth(1)) {
             (b"Data", Some(attribute)) => (attribute, text),
             (b"Provider" | b"TimeCreated", Some(attribute)) => (name, attribute),
@@ -80,13 +81,9 @@ pub fn read_slow_query(text: Source, fields: &mut Fields, event: &mut Event) {
         let comment = line.strip_prefix(b"# ").unwrap_or_default();
         let words = comment.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
         for (label, value) in words.clone().zip(words.skip(1)) {
-            let Some(name) = label
-                .strip_suffix(b":")
-                .filter(|name| name.contains(&b'_') || *name == b"Id" || *name == b"Schema")
-            else {
-                continue;
-            };
-            if value.ends_with(b":") || fields.list.len() >= fields_end {
+            let Some(name) = label.strip_suffix(b":") else { continue };
+            let is_name = name.contains(&b'_') || matches!(name, b"Id" | b"Schema");
+            if !is_name || value.ends_with(b":") || fields.list.len() >= fields_end {
                 continue;
             }
             fields.push_inferred(text.span_of(name), text.span_of(value));

@@ -62,6 +62,5 @@ pub fn push(text: Source, shape: Shape, fields: &mut Fields) {
         Some(_) if shape == Shape::Milliseconds && is_canonical(text.bytes) => (text.span(), Kind::Literal),
         Some(ms) => (fields.store(ms.to_string().as_bytes()), Kind::Literal),
     };
-    let name = fields.store(DURATION);
-    fields.push(name, value, kind);
+    fields.push_named(DURATION, value, kind);
 }

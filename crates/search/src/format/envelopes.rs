@@ -201,7 +201,7 @@ pub fn loki_time(fields: &Fields, own: &[Field]) -> Option<Span> {
 /// Decodes a JSON array of bytes into text, without colour codes. `journalctl` writes a message in this form
 /// if it has control characters.
 pub fn journal_text(array: &[u8]) -> Option<Vec<u8>> {
-    let numbers = array.strip_prefix(b"[")?.strip_suffix(b"]")?.split(|&byte| byte == b',');
+    let numbers = array.strip_circumfix(b"[", b"]")?.split(|&byte| byte == b',');
     let bytes = numbers.map(|number| u8::try_from(small_integer(number.trim_ascii())?).ok());
     Some(without_colours(&bytes.collect::<Option<Vec<_>>>()?))
 }

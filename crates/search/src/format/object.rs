@@ -27,7 +27,7 @@ pub fn read(source: Source, fields: &mut Fields) -> Option<()> {
         if fields.list.len() == first + FIELDS_MAX
             && let Some(bytes) = &without_replaced(source.bytes)
         {
-            flatten(Source { bytes, start: fields.store(bytes).start }, fields, true);
+            flatten(fields.store_source(bytes), fields, true);
         } else if source.bytes.ends_with(b"}") {
             flatten(source, fields, true);
         }

@@ -8,6 +8,7 @@ use super::precedence::Holder;
 use crate::address::parse_address;
 use crate::fields::{Fields, Kind, Source};
 use crate::json::Cursor;
+use crate::texts::split_while;
 
 /// What punctuation means in a value without double quotes.
 #[derive(Clone, Copy, PartialEq)]
@@ -31,12 +32,13 @@ pub fn starts_with_pair(text: &[u8]) -> bool {
 }
 
 fn split_key<'a>(text: &'a [u8], sign: &[u8]) -> Option<(&'a [u8], &'a [u8])> {
-    let (key, rest) = split_before(text, |byte| !is_key_byte(byte));
+    let (key, rest) = split_while(text, |&byte| is_key_byte(byte));
     (*key.first()? >= b'@').then_some((key, rest.strip_prefix(sign)?))
 }
 
-fn split_before(text: &[u8], is_end: impl Fn(u8) -> bool) -> (&[u8], &[u8]) {
-    text.split_at(text.iter().position(|&byte| is_end(byte)).unwrap_or(text.len()))
+/// Splits `text` at its first white space.
+fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
+    split_while(text, |byte| !byte.is_ascii_whitespace())
 }
 
 fn is_key_byte(byte: u8) -> bool {
@@ -56,7 +58,7 @@ pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
         let (before, key, value) = (&rest[..start], &rest[start..at], &rest[at + 1..]);
         let starts_word = before.last().map_or(rest.len() == text.len(), u8::is_ascii_whitespace);
         if key.first().is_none_or(|&byte| byte < b'@') || !(starts_word || opens_pair(before) && *is_prose) {
-            rest = split_before(value, |byte| byte.is_ascii_whitespace()).1;
+            rest = split_word(value).1;
             continue;
         }
         rest = push_pair(source, fields, [key, value], || *is_prose);
@@ -76,7 +78,7 @@ pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
 /// Whether the text starts with two words that are pairs.
 fn is_logfmt(text: &[u8]) -> bool {
     split_key(text, b"=").is_some_and(|(_, value)| {
-        let rest = quoted(value).unwrap_or_else(|| split_before(value, |byte| byte.is_ascii_whitespace())).1;
+        let rest = quoted(value).unwrap_or_else(|| split_word(value)).1;
         starts_with_pair(rest.trim_ascii_start())
     })
 }
@@ -121,7 +123,7 @@ fn push_pair<'a>(
     }
     let mut length = length_in_prose(text);
     if text.get(length).is_some_and(|byte| !byte.is_ascii_whitespace()) && !is_prose() {
-        length = split_before(text, |byte| byte.is_ascii_whitespace()).0.len();
+        length = split_word(text).0.len();
     }
     let ([value @ .., b',' | b';'] | value) = &text[..length];
     fields.push_inferred(name, source.span_of(without_port(value).filter(|_| is_prose()).unwrap_or(value)));
@@ -131,17 +133,15 @@ fn push_pair<'a>(
 /// Returns the address part of a value such as `10.0.0.1(5432)`, or `None` for any other value.
 fn without_port(value: &[u8]) -> Option<&[u8]> {
     (value.ends_with(b")") && parse_address(value).is_some())
-        .then(|| split_before(value, |byte| byte == b'(').0)
+        .then(|| split_while(value, |&byte| byte != b'(').0)
 }
 
 /// Splits a leading single-quoted value from the rest of `text`. The value may not contain `=` or a line
 /// feed: loggers do not escape single quotes, so two stray ones must not enclose the pairs between them.
 fn single_quoted(text: &[u8]) -> Option<(&[u8], &[u8])> {
-    let (value, rest) = split_before(text.strip_prefix(b"'")?, |byte| matches!(byte, b'\'' | b'\n' | b'='));
-    Some((
-        value,
-        rest.strip_prefix(b"'").filter(|rest| !rest.first().is_some_and(u8::is_ascii_alphanumeric))?,
-    ))
+    let (value, rest) = split_while(text.strip_prefix(b"'")?, |byte| !matches!(byte, b'\'' | b'\n' | b'='));
+    let rest = rest.strip_prefix(b"'")?;
+    (!rest.first().is_some_and(u8::is_ascii_alphanumeric)).then_some((value, rest))
 }
 
 /// Returns the length of the unquoted value at the start of `text`. The value ends at white space, at a

@@ -10,6 +10,7 @@ use super::layouts::TARGET;
 use super::words::is_method;
 use crate::fields::{Fields, Source, Span, is_within};
 use crate::needle::{LANES, load};
+use crate::texts::split_while;
 use Anchor::{BeforeMethod, Method, Outcome, Start};
 
 /// Approximate number of bytes at the start of a message that are searched for an HTTP method.
@@ -163,7 +164,7 @@ fn find_method(buffer: &[u8], message: Span) -> Option<usize> {
             let (before, rest) = text.split_at_checked(at + starts.trailing_zeros() as usize)?;
             starts &= starts - 1;
             if matches!(before, [] | [.., b' ' | b'\t' | b'"' | b'['])
-                && is_method(&rest[..rest.iter().take_while(|byte| byte.is_ascii_alphanumeric()).count()])
+                && is_method(split_while(rest, u8::is_ascii_alphanumeric).0)
             {
                 return Some(before.len());
             }

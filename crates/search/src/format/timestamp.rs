@@ -4,6 +4,8 @@ use super::half_day;
 use super::spaces::Respaced;
 use super::stated_time::{StatedTime, TimeFields};
 use super::zones::{abbreviation, leading_region};
+use crate::number::{digit_count, value_of};
+use crate::texts::split_while;
 use crate::time::parse_event_time;
 
 /// The built-in timestamp formats, tried in order. `Y` is a year, `j` a year without its century, `m` a
@@ -74,11 +76,11 @@ pub fn parse_value(text: &[u8]) -> Option<StatedTime> {
     }
     // .NET and PowerShell
     if let Some(rest) = text.strip_prefix(b"/Date(") {
-        return parse_event_time(&rest[..crate::number::digit_count(rest)?]).map(StatedTime::Zoned);
+        return parse_event_time(&rest[..digit_count(rest)?]).map(StatedTime::Zoned);
     }
     let respaced = Respaced::of(text);
     let text = respaced.as_ref().map_or(text, |respaced| &respaced.bytes);
-    parse_start(text.strip_prefix(b"[").unwrap_or(text), USUAL)?.0
+    parse_start(text.trim_prefix(b"["), USUAL)?.0
 }
 
 #[derive(Clone, Copy, Default)]
@@ -191,8 +193,7 @@ impl Parts<'_> {
     fn named_zone(&mut self) -> Option<()> {
         let is_bracketed = self.take(b" [") == Some(b'[');
         self.rest.first().filter(|byte| byte.is_ascii_uppercase())?;
-        let (name, rest) =
-            self.rest.split_at(self.rest.iter().take_while(|byte| byte.is_ascii_alphabetic()).count());
+        let (name, rest) = split_while(self.rest, u8::is_ascii_alphabetic);
         if rest.first() == Some(&b'/')
             && let Some(region) = leading_region(self.rest)
         {
@@ -236,10 +237,8 @@ impl Parts<'_> {
     #[inline(always)]
     fn number(&mut self, width_min: usize, width_max: usize) -> Option<i64> {
         let width = self.rest.iter().take(width_max).take_while(|byte| byte.is_ascii_digit()).count();
-        let digits;
-        (digits, self.rest) = self.rest.split_at(width);
-        (width >= width_min)
-            .then(|| digits.iter().fold(0, |number, digit| number * 10 + i64::from(digit - b'0')))
+        let digits = self.rest.split_off(..width)?;
+        (width >= width_min).then(|| value_of(digits))
     }
 
     fn name(&mut self, names: &[&[u8]]) -> Option<i64> {

@@ -4,6 +4,7 @@ use super::durations;
 use super::layout::Shape;
 use super::level::Level;
 use crate::number::small_integer;
+use crate::texts::split_while;
 use crate::time::parse_iso;
 
 /// Maximum number of words between a time and its level, between a status and its duration, or in a prefix.
@@ -112,8 +113,7 @@ pub fn is_method(word: &[u8]) -> bool {
 
 /// Whether `value`, followed by `rest`, is an HTTP status. A count, as in "500 ms" or "500 rows", is not.
 fn is_status(value: &[u8], rest: &[u8]) -> bool {
-    let next = rest.trim_ascii_start();
-    let (word, after) = next.split_at(next.iter().take_while(|byte| byte.is_ascii_alphabetic()).count());
+    let (word, after) = split_while(rest.trim_ascii_start(), u8::is_ascii_alphabetic);
     let is_unit = match word {
         b"in" | b"took" | b"after" | b"from" | b"ok" | b"error" | b"Success" | b"NaNms" | b"NaNs" => false,
         _ => matches!(word, [b'a'..=b'z', ..] | [.., b's'] | [b'K' | b'M' | b'G', .., b'B']),
@@ -146,7 +146,7 @@ pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
 pub fn is_prefix(text: &[u8], starts_line: bool) -> bool {
     let (mut plain, mut labels) = (0, 0);
     for word in text.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).take(SKIPPED_MAX + 1) {
-        let is_plain = word.strip_suffix(b":").unwrap_or(word).iter().all(u8::is_ascii_alphabetic);
+        let is_plain = word.trim_suffix(b":").iter().all(u8::is_ascii_alphabetic);
         *if is_plain { &mut plain } else { &mut labels } += 1;
     }
     // A word after a thread or a tag is the message, as in "[worker-1] received".
@@ -239,8 +239,7 @@ pub fn after_origin(target: &[u8]) -> &[u8] {
     if target.starts_with(b"/") {
         return target;
     }
-    let scheme = target.iter().take_while(|byte| byte.is_ascii_alphabetic()).count();
-    let url = target[scheme..].strip_prefix(b"://");
+    let url = split_while(target, u8::is_ascii_alphabetic).1.strip_prefix(b"://");
     let text = url.unwrap_or(target);
     let (host, rest) = text.split_at(value_length(text, Shape::Word, b"/?\""));
     let has_port = memchr::memrchr(b':', host).is_some_and(|at| small_integer(&host[at + 1..]).is_some());
@@ -249,5 +248,5 @@ pub fn after_origin(target: &[u8]) -> &[u8] {
 
 pub fn without_port(endpoint: &[u8]) -> &[u8] {
     let address = &endpoint[..memchr::memrchr(b':', endpoint).unwrap_or(endpoint.len())];
-    address.strip_prefix(b"[").and_then(|inner| inner.strip_suffix(b"]")).unwrap_or(address)
+    address.strip_circumfix(b"[", b"]").unwrap_or(address)
 }

@@ -132,8 +132,7 @@ impl<'a> Walk<'a> {
     #[inline(always)]
     fn close(&mut self, first: usize) {
         let own = &self.members[first..];
-        let indexes = replaced(own.len(), |index| (0, &own[index].0));
-        for index in indexes {
+        for index in replaced(own.len(), |index| (0, &own[index].0)) {
             self.replaced.push(own[index].1.clone());
         }
         self.members.truncate(first);

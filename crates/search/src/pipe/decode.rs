@@ -69,9 +69,7 @@ impl Reader<'_> {
         Ok(Extraction {
             condition: self.query(0)?,
             from: self.bytes()?,
-            keeps: *[Keeps::Nothing, Keeps::UnlessFound, Keeps::Original]
-                .get(self.number()? as usize)
-                .ok_or(Error::Malformed)?,
+            keeps: self.one_of(&[Keeps::Nothing, Keeps::UnlessFound, Keeps::Original])?,
         })
     }
 

@@ -62,7 +62,7 @@ impl Extraction {
     /// Returns the text of a row's source field. The text is copied to `copy`, because the table's buffer
     /// grows during extraction.
     pub fn source<'a>(&self, table: &Table, row: usize, copy: &'a mut Vec<u8>) -> Source<'a> {
-        let span = table.find(row, &self.from).map(|field| field.value).unwrap_or_default();
+        let span = table.find(row, &self.from).map_or_default(|field| field.value);
         table.fields.get(span).clone_into(copy);
         Source { bytes: copy, start: span.start }
     }

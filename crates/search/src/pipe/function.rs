@@ -104,16 +104,14 @@ impl Function {
             let weight = table.rows[row].weight();
             match &mut states[group_of[row]] {
                 State::Count(count) => *count += weight,
-                State::Sum(sum, count) => values
-                    .filter_map(|value| {
-                        let term = Decimal::parse(value.text);
-                        skipped.note(value.text, term.is_some(), weight);
-                        term
-                    })
-                    .for_each(|term| {
+                State::Sum(sum, count) => values.for_each(|value| {
+                    let term = Decimal::parse(value.text);
+                    skipped.note(value.text, term.is_some(), weight);
+                    if let Some(term) = term {
                         sum.add(term.times(weight));
                         *count += weight;
-                    }),
+                    }
+                }),
                 State::Best(best) => values.for_each(|value| {
                     if let Some(class) = self.offer(best, value) {
                         skipped.note(value.text, class == Class::Number, weight);

@@ -134,20 +134,14 @@ impl Grouping {
             ));
         }
         let mut table = Table::default();
+        let key_names = self.keys.iter().map(|key| &key.name[..]);
+        let names = key_names.chain(self.functions.iter().map(|function| &function.name[..]));
         for group in ordered {
-            let results: Vec<_> = self
-                .functions
-                .iter()
-                .zip(&groups.states)
-                .map(|(function, states)| function.result(&states[group]))
-                .collect::<Result<_, _>>()?;
-            let names = self
-                .keys
-                .iter()
-                .map(|key| &key.name[..])
-                .chain(self.functions.iter().map(|function| &function.name[..]));
-            let key = Vec::from_iter(groups.key_of(group).map(Value::to_cell));
-            table.push_row(names.zip(key.iter().chain(&results)).filter(|(_, cell)| !cell.text.is_empty()));
+            let mut cells = Vec::from_iter(groups.key_of(group).map(Value::to_cell));
+            for (function, states) in self.functions.iter().zip(&groups.states) {
+                cells.push(function.result(&states[group])?);
+            }
+            table.push_row(names.clone().zip(&cells).filter(|(_, cell)| !cell.text.is_empty()));
             if table.fields.text.len() > 2 * BYTES_MAX {
                 return Err(TOO_LARGE);
             }
@@ -160,11 +154,9 @@ impl Grouping {
 fn drop_small(groups: &mut Groups) -> Option<()> {
     let half = Some(groups.len() / 2).filter(|&half| half > 0)?;
     let mut sketch = FrequentItemsSketch::new((half / 2).next_power_of_two().max(8)).ok()?;
-    groups
-        .sizes
-        .iter()
-        .zip(0_u64..)
-        .for_each(|(group, index)| sketch.update_with_weight(index, group.weight));
+    for (group, index) in groups.sizes.iter().zip(0_u64..) {
+        sketch.update_with_weight(index, group.weight);
+    }
     groups.sizes.iter_mut().zip(0_u64..).for_each(|(group, index)| group.weight = sketch.lower_bound(&index));
     // If all groups are equally small, the sketch may keep none, but the result still needs rows.
     let mut order = Vec::from_iter(0..groups.len());

@@ -51,7 +51,7 @@ pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> 
 /// Renames the fields that `from` covers, keeping their positions in the row. An existing field with the new
 /// name is removed, even if no renamed field replaces it.
 pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Error> {
-    let [old_stem, new_stem] = [from, to].map(|name| name.strip_suffix(b"*").unwrap_or(name));
+    let [old_stem, new_stem] = [from, to].map(|name| name.trim_suffix(b"*"));
     let (mut kept, mut own) = (Vec::new(), Vec::new());
     for row in 0..table.rows.len() {
         let short = short_matches(table, row, from);

@@ -86,7 +86,7 @@ impl Sort {
         let order = self.first_rows(&ages, |row, key| rows[row].keys[key].value().rank(&self.keys[key].0));
         *rows = order.into_iter().map(|row| std::mem::take(&mut rows[row])).collect();
         let problem = "sort and limit keep at most 100000 rows and 6 MiB; set a lower limit, or put | fields before them";
-        (rows.len() <= ROWS_MAX && is_small_enough(rows)).then_some(()).ok_or(Error::TooLarge(problem))
+        (rows.len() <= ROWS_MAX && is_small_enough(rows)).ok_or(Error::TooLarge(problem))
     }
 
     pub fn finish(&self, rows: &[SortedRow], tally: &mut Tally) -> Table<'static> {

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 use crate::decimal::Decimal;
 use crate::fields::Kind;
 use crate::format::level::Level;
-use crate::json::Leaf;
 use crate::number::{Number, is_canonical, parse_float};
 use crate::quantity::Quantity;
 use crate::time::parse_event_time;
@@ -45,10 +44,6 @@ impl<'a> Value<'a> {
 
     pub fn to_cell(self) -> Cell {
         Cell { text: self.text.to_vec(), kind: self.kind }
-    }
-
-    pub fn visit_leaves(self, visit: &mut dyn FnMut(Leaf) -> Option<()>) -> Option<()> {
-        self.kind.visit_leaves(self.text, visit)
     }
 
     /// Parses the value as a number, a duration in milliseconds, or a size in bytes.

@@ -55,21 +55,19 @@ impl Loader<'_> {
                 (FALLBACK_FIELD, _) if let Some(reason) = time_source.fallback() => fields.store(reason),
                 _ => continue,
             };
-            let name = fields.store(name);
-            fields.push(name, value, Kind::Text);
+            fields.push_named(name, value, Kind::Text);
         }
         if self.built_in.count_ones() as usize == BUILT_IN.len() {
             // Whole rows are shown with the built-in fields first.
             fields.list[first..].rotate_left(detected);
         }
-        let stored = Some(frame.value.clone());
         table.rows.push(Row {
             fields: first..fields.list.len(),
             position: frame.position,
             time,
             counter: frame.counter(),
             time_source,
-            stored,
+            stored: Some(frame.value.clone()),
             repeats: 0,
         });
         time

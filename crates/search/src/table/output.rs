@@ -47,7 +47,7 @@ pub fn write_value(Value { text, kind }: Value, out: &mut Vec<u8>) {
 
 fn write_literal(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
     if !matches!(text, b"true" | b"false" | b"null") {
-        let digits = text.strip_prefix(b"-").unwrap_or(text);
+        let digits = text.trim_prefix(b"-");
         let is_long =
             parse_float(text)?.abs() > SAFE_INTEGER_MAX && !digits.iter().any(u8::is_ascii_alphabetic);
         if is_long || matches!(digits, [b'0', b'0'..=b'9', ..]) {
@@ -88,14 +88,10 @@ pub fn write_string(text: &[u8], out: &mut Vec<u8>) {
         match byte {
             b'"' | b'\\' => out.extend([b'\\', byte]),
             b'\n' => out.extend(b"\\n"),
-            ..b' ' => out.extend([
-                b'\\',
-                b'u',
-                b'0',
-                b'0',
-                b'0' + byte / 16,
-                b"0123456789abcdef"[usize::from(byte % 16)],
-            ]),
+            ..b' ' => {
+                out.extend(b"\\u00");
+                out.extend([byte / 16, byte % 16].map(|digit| b"0123456789abcdef"[usize::from(digit)]));
+            }
             _ => out.push(byte),
         }
     }

@@ -24,7 +24,7 @@ impl Units {
         let (mut name, mut unit) = (field.to_vec(), dimension.unit_in(field));
         for step in self.0.iter().rev() {
             let Some(names) = step.iter().find(|[_, new]| covers(new, &name)) else { continue };
-            let [old, new] = names.each_ref().map(|name| name.strip_suffix(b"*").unwrap_or(name));
+            let [old, new] = names.each_ref().map(|name| name.trim_suffix(b"*"));
             name = [old, &name[new.len()..]].concat();
             unit = dimension.unit_in(&name).filter(|&own| Some(own) != dimension.unit_in(b"")).or(unit);
         }

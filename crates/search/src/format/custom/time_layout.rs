@@ -3,6 +3,7 @@
 use crate::format::stated_time::{StatedTime, TimeFields};
 use crate::format::zones::{abbreviation, leading_region};
 use crate::format::{half_day, timestamp};
+use crate::number::value_of;
 use crate::time::parse_event_time;
 
 /// How far into a line a time is sought.
@@ -165,11 +166,7 @@ impl<'a> Parts<'a> {
     fn number(&mut self, width_max: usize, min: i64, max: i64) -> Option<i64> {
         let width_max = width_max - usize::from(self.take(b' ').is_some());
         let width = self.rest.iter().take(width_max).take_while(|byte| byte.is_ascii_digit()).count();
-        Some(value_of(self.rest.split_off(..width)?.iter()))
-            .filter(|number| width > 0 && (min..=max).contains(number))
+        let number = value_of(self.rest.split_off(..width)?);
+        (width > 0 && (min..=max).contains(&number)).then_some(number)
     }
-}
-
-fn value_of<'a>(digits: impl Iterator<Item = &'a u8>) -> i64 {
-    digits.fold(0, |number, digit| number * 10 + i64::from(digit - b'0'))
 }

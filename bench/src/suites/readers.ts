@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
+import { chunksOf } from '@mendlog/core';
 import { checkoutsWith, importMendlog } from '../cluster/checkout.ts';
 import { processSeconds } from '../cluster/process-usage.ts';
 import { CHECKOUT, COUNT, flag, optional, PATTERN, SECONDS } from '../harness/flags.ts';
@@ -133,10 +134,8 @@ export default defineSuite(FLAGS, async (run, options) => {
 /** Writes the partitions of a pattern, and resolves to their names. */
 async function fill({ client, partitions }: Site): Promise<string[]> {
   const names = Array.from({ length: partitions }, (_, i) => `${NAME}.${i}`);
-  for (let at = 0; at < names.length; at += 500)
-    await Promise.all(
-      names.slice(at, at + 500).map((one) => client.partition(one).appendAll([VALUE, VALUE, VALUE])),
-    );
+  for (const chunk of chunksOf(names, 500))
+    await Promise.all(chunk.map((one) => client.partition(one).appendAll([VALUE, VALUE, VALUE])));
   return names;
 }
 

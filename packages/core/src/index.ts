@@ -13,6 +13,7 @@ export { cursorPages } from './common/cursor-pages.ts';
 export { parseExactJson } from './common/exact-json.ts';
 export { forEachConcurrently } from './common/for-each-concurrently.ts';
 export { isForeignFile } from './common/foreign-files.ts';
+export { jsonIn } from './common/json-in.ts';
 export { LIMITS } from './common/limits.ts';
 export { type LruCache, lruCache } from './common/lru-cache.ts';
 export { adviceForName, nearestName, similarName } from './common/nearest-name.ts';

@@ -1,5 +1,5 @@
 /** REST requests to a node or gateway, for operations that the client library does not cover. */
-import { causeOf, codeOf, isErrorCode, MendlogError, messageOf } from '@mendlog/core';
+import { causeOf, codeOf, isErrorCode, jsonIn, MendlogError, messageOf } from '@mendlog/core';
 import { authorizationFor, type Credentials } from './credentials.ts';
 import { requestText } from './http-text.ts';
 
@@ -57,8 +57,8 @@ export async function restCall<Body extends object>(
       details: { timedOut: timeout.aborted },
     });
   }
-  const result = parsed(text);
-  if (result === undefined) throw notMendlog(url);
+  const result = jsonIn(text);
+  if (typeof result !== 'object' || result === null) throw notMendlog(url);
   // Ignore the HTTP status: a cluster that is DOWN returns a valid health report with 503.
   if (!('code' in result)) return result as Body;
   const { code, detail } = result as { code: unknown; detail?: unknown };
@@ -70,13 +70,4 @@ export function notMendlog(url: string): MendlogError {
     'UNREACHABLE',
     `${new URL(url).origin} responded, but is not a Mendlog node or gateway`,
   );
-}
-
-function parsed(text: string): object | undefined {
-  try {
-    const result: unknown = JSON.parse(text);
-    return typeof result === 'object' && result !== null ? result : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,6 @@
 /** Queries and searches across partitions. A node coordinates each call, and another takes over if it fails. */
 
-import { checkNames, LIMITS, MendlogError, messageOf, namesOf, parseRecordId } from '@mendlog/core';
+import { checkNames, jsonIn, LIMITS, MendlogError, messageOf, namesOf, parseRecordId } from '@mendlog/core';
 import type { NodeCalls, SearchPage } from '@mendlog/node';
 import {
   formatSearchCursor,
@@ -219,11 +219,8 @@ function hitOf<T>(record: SearchPage['records'][number], codec: Codec<T> | undef
 }
 
 function jsonOrText(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  const value = jsonIn(text);
+  return value === undefined ? text : value;
 }
 
 const WARNED_MAX = 100;

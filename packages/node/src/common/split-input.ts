@@ -2,7 +2,7 @@
  * The one rule by which `mendlog append`, `mendlog ship` and the HTTP routes split input into records. The start of the
  * input decides its layout. Given that, splitting can resume after any record, so a shipper saves only an offset.
  */
-import { LIMITS } from '@mendlog/core';
+import { jsonIn, LIMITS } from '@mendlog/core';
 import {
   ARRAY,
   COMMA,
@@ -215,12 +215,7 @@ function mayContinue(object: Buffer): boolean {
 }
 
 function isJson(bytes: Buffer): boolean {
-  try {
-    JSON.parse(bytes.toString('latin1'));
-    return true;
-  } catch {
-    return false;
-  }
+  return jsonIn(bytes.toString('latin1')) !== undefined;
 }
 
 /** Whether a line has nothing but white space. Such a line is not a record. */

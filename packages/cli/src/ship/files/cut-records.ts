@@ -2,7 +2,7 @@
  * Cuts a window of a file into records. An incomplete line or record is not buffered but left in the file, so an
  * offset is all that has to be saved.
  */
-import { characterStart, encodingOf, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
+import { jsonIn, characterStart, encodingOf, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
 import { isBlank, type Layout, layoutOf, mayStartArray, Splitter } from '@mendlog/node/split-input';
 import { LineJoiner, type Multiline } from '../../records/line-joiner.ts';
 import { SHORTEST_HOLE } from './reserved-space.ts';
@@ -137,11 +137,7 @@ export function lineStart(window: Buffer, offset: number, encoding: TextEncoding
 
 function endsWithObject(text: Buffer): boolean {
   const last = text.subarray(text.lastIndexOf(LF) + 1).toString();
-  try {
-    return last.endsWith('}') && JSON.parse(last) !== null;
-  } catch {
-    return false;
-  }
+  return last.endsWith('}') && jsonIn(last) !== undefined;
 }
 
 /**

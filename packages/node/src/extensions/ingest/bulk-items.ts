@@ -1,6 +1,6 @@
 /** Parses the body of Elasticsearch's `_bulk`: each action is a line, and all but `delete` have a document on the next. */
 
-import { type ErrorShape, MendlogError } from '@mendlog/core';
+import { type ErrorShape, jsonIn, MendlogError } from '@mendlog/core';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.ts';
 import type { BodyAccount } from '../../api/overload/body-budget.ts';
@@ -90,7 +90,7 @@ export async function parseBulk(
 
 function targetOf(line: Buffer, index: string | undefined, position: number): Target {
   const { bulkActionBytesMax } = INGEST_LIMITS;
-  const parsed = line.length > bulkActionBytesMax ? undefined : jsonIn(line);
+  const parsed = line.length > bulkActionBytesMax ? undefined : jsonIn(line.toString());
   const action = ACTIONS.find((name) => typeof fieldOf(parsed, name) === 'object');
   if (action === undefined || Object.keys(parsed ?? {}).length > 1)
     throw malformedBody(
@@ -103,14 +103,6 @@ function targetOf(line: Buffer, index: string | undefined, position: number): Ta
     partition,
     hasCondition: typeof fieldOf(fieldOf(parsed, action), 'if_seq_no') === 'number',
   };
-}
-
-function jsonIn(line: Buffer): unknown {
-  try {
-    return JSON.parse(line.toString());
-  } catch {
-    return undefined;
-  }
 }
 
 function refusalOf({ action, hasCondition }: Target, document: Buffer): ErrorShape | undefined {

@@ -7,6 +7,7 @@
  */
 
 import {
+  chunksOf,
   compareVersions,
   formatVersion,
   frameVersion,
@@ -87,10 +88,8 @@ async function* linesOfHits(
   page: ContextPage,
   sources: LineSources,
 ): AsyncGenerator<Line[]> {
-  for (let at = 0; at < page.hits.length; at += CONCURRENT_MATCHES)
-    yield* await Promise.all(
-      page.hits.slice(at, at + CONCURRENT_MATCHES).map((hit) => linesAround(scope, page, hit, sources)),
-    );
+  for (const hits of chunksOf(page.hits, CONCURRENT_MATCHES))
+    yield* await Promise.all(hits.map((hit) => linesAround(scope, page, hit, sources)));
 }
 
 async function linesAround(

@@ -2,7 +2,7 @@
  * Cuts a window of a file into records. An incomplete line or record is not buffered but left in the file, so an
  * offset is all that has to be saved.
  */
-import { jsonIn, characterStart, encodingOf, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
+import { characterStart, encodingOf, jsonIn, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
 import { isBlank, type Layout, layoutOf, mayStartArray, Splitter } from '@mendlog/node/split-input';
 import { LineJoiner, type Multiline } from '../../records/line-joiner.ts';
 import { SHORTEST_HOLE } from './reserved-space.ts';

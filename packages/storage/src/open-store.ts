@@ -6,9 +6,8 @@
 import { MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { lockDataDir } from './data-dir/data-dir-lock.ts';
-import { BLOCK_FORMAT } from './data-dir/meta-file.ts';
+import { BLOCK_FORMAT, metaOf } from './data-dir/meta-file.ts';
 import { setAside } from './data-dir/set-aside.ts';
-import { metaOf } from './data-dir/stored-secret.ts';
 import type { MigrationOptions } from './old-formats/migrate-store.ts';
 import { LmdbStore, type ReplaceStore } from './store/lmdb-store.ts';
 import { setDamagedStoreAside } from './store/record-missing-writes.ts';

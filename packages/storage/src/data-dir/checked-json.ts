@@ -1,4 +1,7 @@
 /** JSON files that end with a checksum of their name and content. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 
@@ -18,6 +21,19 @@ export function parseCheckedJson(name: string, text: string, legacy: z.ZodType):
   if (checksum === undefined) return legacy.parse(parsed);
   if (checksum !== checksumOf(name, content)) throw new Error(`the checksum of ${name} does not match`);
   return content;
+}
+
+/** Reads a checksummed JSON file. Returns undefined if it is missing, corrupt or of another shape. */
+export function readCheckedJson<Content>(
+  dir: string,
+  name: string,
+  shape: z.ZodType<Content>,
+): Content | undefined {
+  try {
+    return shape.parse(parseCheckedJson(name, readFileSync(join(dir, name), 'utf8'), z.never()));
+  } catch {
+    return undefined;
+  }
 }
 
 function checksumOf(name: string, content: object): string {

@@ -4,12 +4,12 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LossEntry, type LossStorage, lossEntry, withLossEntry } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { LossEntryShape } from '../formats/loss-schemas.ts';
-import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { checkedJson, readCheckedJson } from './checked-json.ts';
 import { writeDurably, writeInBackground } from './durable-file.ts';
 import { damagedPlaces, foundersOf, isWholeStore } from './set-aside.ts';
 
@@ -91,11 +91,7 @@ function entryOf(finding: Finding): LossEntry {
 }
 
 function read(dataDir: string): readonly LossEntry[] {
-  const path = join(dataDir, LOSS_FILE);
-  if (!existsSync(path)) return [];
-  try {
-    return Content.parse(parseCheckedJson(LOSS_FILE, readFileSync(path, 'utf8'), z.never())).entries;
-  } catch {
-    return [entryOf({ cause: 'unreadable loss file', status: 'lost' })];
-  }
+  if (!existsSync(join(dataDir, LOSS_FILE))) return [];
+  const stored = readCheckedJson(dataDir, LOSS_FILE, Content);
+  return stored?.entries ?? [entryOf({ cause: 'unreadable loss file', status: 'lost' })];
 }

@@ -102,17 +102,14 @@ export function checkNode(dataDir: string, meta: StoreMeta, nodeId: string): voi
 
 /** Replaces a missing or corrupt meta.json. The remaining fields are restored from the log when the store opens. */
 export function rewriteLostMeta(dataDir: string, nodeId: string, formatOfLog: () => number): void {
-  try {
-    peekMeta(dataDir);
-  } catch {
-    writeMeta(dataDir, {
-      format: formatOfLog(),
-      nodeId,
-      storeId: randomUUID(),
-      isRewritten: true,
-      isRenewed: true,
-    });
-  }
+  if (metaOf(dataDir) !== undefined) return;
+  writeMeta(dataDir, {
+    format: formatOfLog(),
+    nodeId,
+    storeId: randomUUID(),
+    isRewritten: true,
+    isRenewed: true,
+  });
 }
 
 /** Reads meta.json to open a store. Throws FORMAT_UNKNOWN, or BAD_CONFIG if the file is missing or has a `refusal`. */
@@ -165,6 +162,15 @@ export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string |
 /** Reads the meta.json of any directory, including a backup. Throws FORMAT_UNKNOWN. */
 export function peekMeta(folder: string): StoreMeta {
   return parse(join(folder, FILE));
+}
+
+/** Like peekMeta(), but returns undefined if the file is missing or corrupt, which opening the store reports. */
+export function metaOf(folder: string): StoreMeta | undefined {
+  try {
+    return peekMeta(folder);
+  } catch {
+    return undefined;
+  }
 }
 
 export function writeMeta(dataDir: string, meta: StoreMeta): void {

@@ -10,7 +10,7 @@ import { copyFileSync, existsSync, linkSync, readdirSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { flushFile, flushNames, renamePatiently } from './durable-file.ts';
-import { peekMeta } from './meta-file.ts';
+import { metaOf } from './meta-file.ts';
 import { makePrivateFolder } from './private-files.ts';
 
 /**
@@ -102,11 +102,7 @@ export function isWholeStore(place: string): boolean {
 
 /** The founders of the cluster that the store in a directory belongs to. Empty if they are unknown. */
 export function foundersOf(folder: string): readonly string[] {
-  try {
-    return peekMeta(folder).cluster?.founders ?? [];
-  } catch {
-    return [];
-  }
+  return metaOf(folder)?.cluster?.founders ?? [];
 }
 
 function placesIn(dataDir: string): string[] {

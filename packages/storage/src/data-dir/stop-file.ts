@@ -3,12 +3,12 @@
  * damaged meanwhile, it tells whether anything is missing, and what. A store can do without it.
  */
 
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HeldPartitionsShape } from '../formats/loss-schemas.ts';
-import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { checkedJson, readCheckedJson } from './checked-json.ts';
 import { flushFolder } from './durable-file.ts';
 import { PRIVATE_FILE } from './private-files.ts';
 
@@ -27,11 +27,7 @@ export type CleanStop = Omit<z.infer<typeof Content>, 'format'>;
 
 /** Reads stopped.json. Returns undefined if the file is missing or corrupt. */
 export function readCleanStop(dataDir: string): CleanStop | undefined {
-  try {
-    return Content.parse(parseCheckedJson(FILE, readFileSync(join(dataDir, FILE), 'utf8'), z.never()));
-  } catch {
-    return undefined;
-  }
+  return readCheckedJson(dataDir, FILE, Content);
 }
 
 /** Writes stopped.json. Never rejects. The file needs no flush, since a torn file counts as missing. */

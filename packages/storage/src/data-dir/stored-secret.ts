@@ -1,13 +1,13 @@
 /** Finds the hash secret of a directory: the secret that its record hashes are keyed with. */
 
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DecodedSecret, type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { secretCheckText, unsealSecret } from '../formats/hash-secret.ts';
-import { checkedJson, parseCheckedJson } from './checked-json.ts';
+import { checkedJson, readCheckedJson } from './checked-json.ts';
 import { writeDurably } from './durable-file.ts';
-import { peekMeta, type StoreMeta } from './meta-file.ts';
+import { metaOf, type StoreMeta } from './meta-file.ts';
 
 /** The file that keeps a second copy of two fields of meta.json, since the records cannot be verified without them. */
 const COPY_FILE = 'secret.json';
@@ -29,7 +29,8 @@ export function openSecret(
   candidates: readonly Uint8Array[],
 ): OpenedSecret | undefined {
   const meta = metaOf(folder);
-  const { secretCheck, sealedSecret } = (meta?.secretCheck === undefined ? copyIn(folder) : meta) ?? {};
+  const stored = meta?.secretCheck === undefined ? readCheckedJson(folder, COPY_FILE, Copy) : meta;
+  const { secretCheck, sealedSecret } = stored ?? {};
   if (secretCheck === undefined) return undefined;
   for (const by of candidates) {
     const hashSecret = sealedSecret === undefined ? by : unsealSecret(sealedSecret, by);
@@ -52,24 +53,7 @@ export function secretOfFolder(
 
 export function copySealedSecret(folder: string, { secretCheck, sealedSecret }: StoreMeta): void {
   const path = join(folder, COPY_FILE);
-  if (`${copyIn(folder)?.sealedSecret}` === `${sealedSecret}`) return;
+  if (`${readCheckedJson(folder, COPY_FILE, Copy)?.sealedSecret}` === `${sealedSecret}`) return;
   if (sealedSecret === undefined) rmSync(path);
   else writeDurably(path, checkedJson(COPY_FILE, { secretCheck, sealedSecret }));
-}
-
-function copyIn(folder: string): z.infer<typeof Copy> | undefined {
-  try {
-    return Copy.parse(parseCheckedJson(COPY_FILE, readFileSync(join(folder, COPY_FILE), 'utf8'), z.never()));
-  } catch {
-    return undefined;
-  }
-}
-
-export function metaOf(folder: string): StoreMeta | undefined {
-  try {
-    return peekMeta(folder);
-  } catch {
-    // Opening the store reports the problem.
-    return undefined;
-  }
 }

@@ -15,6 +15,7 @@ import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.ts';
 import {
   BLOCK_FORMAT,
   CHECKED_FORMAT,
+  metaOf,
   rewriteLostMeta,
   STORE_FORMAT,
   type StoreMeta,
@@ -22,7 +23,6 @@ import {
 } from '../data-dir/meta-file.ts';
 import { discardNextLog } from '../data-dir/next-log.ts';
 import { forgetCleanStop } from '../data-dir/stop-file.ts';
-import { metaOf } from '../data-dir/stored-secret.ts';
 import type { StoreIdentity } from '../engine/indexes/store-state.ts';
 import { corruptionIn } from '../lmdb/validate-file.ts';
 import type { ReplaceStore } from '../store/lmdb-store.ts';

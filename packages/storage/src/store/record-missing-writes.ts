@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import type { MendlogError } from '@mendlog/core';
 import { LossFile } from '../data-dir/loss-file.ts';
+import { metaOf } from '../data-dir/meta-file.ts';
 import { foundersOf, setAside, setFilesAside } from '../data-dir/set-aside.ts';
 import { type CleanStop, readCleanStop } from '../data-dir/stop-file.ts';
-import { metaOf } from '../data-dir/stored-secret.ts';
 import { JOURNAL_FILES } from '../engine/journal/recover-journal.ts';
 import type { MissingWrites } from '../engine/missing-writes.ts';
 

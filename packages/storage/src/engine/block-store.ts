@@ -48,7 +48,7 @@ import {
   NO_CHANGE,
 } from './journal/commands.ts';
 import { markCutOff } from './maintenance/check-segment-files.ts';
-import { scrubSteps, suspectSteps } from './maintenance/scrub.ts';
+import { indexFinding, scrubSteps, suspectSteps } from './maintenance/scrub.ts';
 import { wipeStore } from './maintenance/wipe.ts';
 import {
   damagedBlocksOf,
@@ -61,7 +61,7 @@ import { recordKeyOf } from './reads/key-reads.ts';
 import { placeholdersOf } from './reads/placeholders.ts';
 import { readShipment, SHIPMENT_FORMAT, unpackShipment } from './reads/ship-blocks.ts';
 import { StoreReads, VOTE_NOTE } from './reads/store-reads.ts';
-import { usageReads } from './reads/usage-reads.ts';
+import { approximateTimeMs, skipKeyless, skipOlder } from './reads/usage-reads.ts';
 import { RunningEngine } from './running-engine.ts';
 import type { BlockStoreOptions } from './store-options.ts';
 import type { Applied } from './writes/apply-records.ts';
@@ -136,7 +136,18 @@ export class BlockStore extends StoreReads implements Store {
   };
 
   readonly usage: StoreUsage = {
-    ...usageReads((name) => this.state.partitions.get(name)),
+    approximateTimeMs: (name, counter) => {
+      const partition = this.state.partitions.get(name);
+      return partition && approximateTimeMs(partition, counter);
+    },
+    skipOlder: (name, from, beforeMs) => {
+      const partition = this.state.partitions.get(name);
+      return partition === undefined ? from : skipOlder(partition, from, beforeMs);
+    },
+    skipKeyless: (name, counters) => {
+      const partition = this.state.partitions.get(name);
+      return partition === undefined ? counters.from : skipKeyless(partition, counters);
+    },
     extents: (name) => this.lastState.partitions.get(name)?.extents.values() ?? [],
     checkpoint: () => this.compress(),
   };
@@ -255,20 +266,13 @@ export class BlockStore extends StoreReads implements Store {
     const wiping = Promise.resolve(this.#wiping).then(() => {
       const [engine, { runtime, files }] = [this.#engine, this.#options];
       const { state, journal, checkpointer } = engine;
+      const commit = (): Promise<void> => this.run(NO_CHANGE);
       const report = (progress: WipeProgress): void => {
         this.#closing.signal.throwIfAborted();
         if (engine.failure !== undefined) throw engine.failure;
         onProgress(progress);
       };
-      return wipeStore({
-        runtime,
-        files,
-        state,
-        journal,
-        checkpointer,
-        report,
-        commit: () => this.run(NO_CHANGE),
-      });
+      return wipeStore({ runtime, files, state, journal, checkpointer, report, commit });
     });
     this.#wiping = wiping.catch(() => {});
     return wiping;
@@ -426,8 +430,7 @@ export class BlockStore extends StoreReads implements Store {
       yield step;
       this.#closing.signal.throwIfAborted();
       if (step.findings[0]?.kind === 'index') return;
-      if (engine.failure !== undefined)
-        return yield { records: 0, bytes: 0, findings: [{ kind: 'index', what: engine.failure.message }] };
+      if (engine.failure !== undefined) return yield indexFinding(engine.failure.message);
     }
   }
 

@@ -40,17 +40,8 @@ export class RunningEngine {
     const onBroken = (cause: unknown): void => this.#break(cause);
     const { state, journal } = loadState(options, onBroken, previous);
     const reserve = new DiskReserve(files, state);
-    const checkpointer = new Checkpointer({
-      runtime,
-      files,
-      state,
-      journal,
-      reserve,
-      compress,
-      storeId,
-      watch,
-      onFailure,
-    });
+    const parts = { runtime, files, compress, storeId, watch, state, journal, reserve, onFailure, onBroken };
+    const checkpointer = new Checkpointer(parts);
     const onExecuted = (command: HashedCommand, outcome: Outcome, index: number): void => {
       options.onCommand?.(command, state.row.sequence, index);
       if (typeof outcome !== 'boolean') events.onApplied(outcome);
@@ -58,23 +49,8 @@ export class RunningEngine {
     };
     this.state = state;
     this.checkpointer = checkpointer;
-    this.cleaner = new Cleaner({
-      runtime,
-      state,
-      checkpointer,
-      onBroken,
-      submit: (command) => this.queue.submit(command),
-    });
-    this.queue = new CommitQueue({
-      state,
-      journal,
-      checkpointer,
-      reserve,
-      storeId,
-      watch,
-      onExecuted,
-      onBroken,
-    });
+    this.cleaner = new Cleaner({ ...parts, checkpointer, submit: (command) => this.queue.submit(command) });
+    this.queue = new CommitQueue({ ...parts, checkpointer, onExecuted });
     this.journal = journal;
     this.#events = events;
     const tick = (): void => {

@@ -53,21 +53,6 @@ const FREE_FLAGS = { mask: 0x207f, integerKeys: 0x08 };
  */
 export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   removeForeignLock(join(folder, 'lock.mdb'));
-  checkFile(folder, schema);
-}
-
-/** Like makeLmdbFileSafe(), but returns the corruption, if there is any. */
-export function corruptionIn(folder: string, schema: LmdbSchema): unknown {
-  try {
-    makeLmdbFileSafe(folder, schema);
-    return undefined;
-  } catch (cause) {
-    if (codeOf(cause) !== 'MALFORMED') throw cause;
-    return cause;
-  }
-}
-
-function checkFile(folder: string, schema: LmdbSchema): void {
   const path = join(folder, 'data.mdb');
   let file: number;
   try {
@@ -90,6 +75,17 @@ function checkFile(folder: string, schema: LmdbSchema): void {
     for (const [number, header] of repairs) writeSync(file, header, 0, header.length, number * pageBytes);
   } finally {
     closeSync(file);
+  }
+}
+
+/** Like makeLmdbFileSafe(), but returns the corruption, if there is any. */
+export function corruptionIn(folder: string, schema: LmdbSchema): unknown {
+  try {
+    makeLmdbFileSafe(folder, schema);
+    return undefined;
+  } catch (cause) {
+    if (codeOf(cause) !== 'MALFORMED') throw cause;
+    return cause;
   }
 }
 

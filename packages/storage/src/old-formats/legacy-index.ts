@@ -147,8 +147,7 @@ export class LegacyIndex {
   }
 
   #table(name: string): BinaryTable | undefined {
-    if (!this.#tables.has(name)) this.#tables.set(name, binaryTable(this.#root, name));
-    return this.#tables.get(name);
+    return this.#tables.getOrInsertComputed(name, () => binaryTable(this.#root, name));
   }
 }
 

@@ -26,12 +26,7 @@ export function* scrubSteps(
   for (const table of after === undefined ? Object.values(TABLES) : [])
     for (const name of table.copies) {
       if (yield* scrubTable(state.tables.database, table, name)) continue;
-      yield {
-        records: 0,
-        bytes: 0,
-        findings: [{ kind: 'index', what: state.tables.corruption(name).message }],
-      };
-      return;
+      return yield indexFinding(state.tables.corruption(name).message);
     }
   const [lastPartition = 0, lastBlock = 0] = (after ?? START).split(' ').map(Number);
   const partitions = [...state.partitions.values()].filter(
@@ -86,11 +81,11 @@ function hasRightRoot({ digests, row }: Partition): boolean {
 function wrongIndex(state: StoreState, { row }: Partition): IntegrityStep {
   state.needsRebuild = true;
   state.tables.corruption(TABLES.segments.copies[0]);
-  return {
-    records: 0,
-    bytes: 0,
-    findings: [{ kind: 'index', what: `the index of ${row.name} does not match its blocks` }],
-  };
+  return indexFinding(`the index of ${row.name} does not match its blocks`);
+}
+
+export function indexFinding(what: string): IntegrityStep {
+  return { records: 0, bytes: 0, findings: [{ kind: 'index', what }] };
 }
 
 /** Verifies a table's rows in steps, and returns whether all are intact. */

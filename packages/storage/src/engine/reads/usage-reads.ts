@@ -1,6 +1,6 @@
 /** Implements the lookups that retention rules need, from the index and without reading any block. See StoreUsage. */
 
-import { type IndexRange, rowIndexOf, type StoreUsage, segmentCounters } from '@mendlog/core';
+import { type IndexRange, rowIndexOf, segmentCounters } from '@mendlog/core';
 import { mayBeWrittenIn } from '../blocks/block.ts';
 import { overlapOf, rowsWithin, segmentOf } from '../indexes/digest-tree.ts';
 import { findRecord, recordsOfSegment } from '../indexes/find-records.ts';
@@ -15,26 +15,7 @@ const ROWS_MAX = 256;
  */
 const TIME_SHARE_MAX = 1 / 32;
 
-export function usageReads(
-  partitionOf: (name: string) => Partition | undefined,
-): Omit<StoreUsage, 'extents' | 'checkpoint'> {
-  return {
-    approximateTimeMs(name, counter) {
-      const partition = partitionOf(name);
-      return partition && approximateTimeMs(partition, counter);
-    },
-    skipOlder(name, from, beforeMs) {
-      const partition = partitionOf(name);
-      return partition === undefined ? from : skipOlder(partition, from, beforeMs);
-    },
-    skipKeyless(name, counters) {
-      const partition = partitionOf(name);
-      return partition === undefined ? counters.from : skipKeyless(partition, counters);
-    },
-  };
-}
-
-function approximateTimeMs({ digests, visible }: Partition, counter: number): number | undefined {
+export function approximateTimeMs({ digests, visible }: Partition, counter: number): number | undefined {
   const row = digests.segments.get(segmentOf(counter));
   const [first] = digests.within(visible);
   const [last] = digests.within(visible, -1);
@@ -44,7 +25,7 @@ function approximateTimeMs({ digests, visible }: Partition, counter: number): nu
   return row.toMs - row.fromMs <= TIME_SHARE_MAX * (last[1].toMs - first[1].fromMs) ? row.toMs : undefined;
 }
 
-function skipOlder(partition: Partition, from: number, beforeMs: number): number {
+export function skipOlder(partition: Partition, from: number, beforeMs: number): number {
   const [{ digests }, { head }] = [partition, partition.row];
   const later = { fromMs: beforeMs, toMs: Number.POSITIVE_INFINITY };
   let rows = 0;
@@ -72,7 +53,7 @@ function skipOlder(partition: Partition, from: number, beforeMs: number): number
  * Skips the records that are not the current value of a put key: see StoreUsage.skipKeyless(). Scans the keys if there
  * are few, as in a log, and otherwise the records.
  */
-function skipKeyless(partition: Partition, counters: IndexRange): number {
+export function skipKeyless(partition: Partition, counters: IndexRange): number {
   const { puts, digests, visible } = partition;
   const keys = puts.keys('', ROWS_MAX);
   if (keys.length < ROWS_MAX) {

@@ -33,15 +33,8 @@ export function expectTrue(condition: boolean, what: string): void {
   expectEqual(condition, true, what);
 }
 
-export async function expectRejects(
-  promise: Promise<unknown>,
-  code: ErrorCode | 'any',
-  what: string,
-): Promise<void> {
-  const outcome = await promise.then(
-    () => 'nothing thrown',
-    (thrown: unknown) => failureCode(thrown, code),
-  );
+export async function expectRejects(promise: Promise<unknown>, code: ErrorCode, what: string): Promise<void> {
+  const outcome = await promise.then(() => 'nothing thrown', failureCode);
   expectEqual(outcome, code, what);
 }
 
@@ -51,7 +44,7 @@ export function expectThrows(call: () => unknown, code: ErrorCode, what: string)
     call();
     outcome = 'nothing thrown';
   } catch (thrown) {
-    outcome = failureCode(thrown, code);
+    outcome = failureCode(thrown);
   }
   expectEqual(outcome, code, what);
 }
@@ -76,8 +69,7 @@ export function show(value: unknown): string {
   return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }
 
-function failureCode(thrown: unknown, expected: ErrorCode | 'any'): string {
-  if (expected === 'any') return 'any';
+function failureCode(thrown: unknown): string {
   return String(codeOf(thrown) ?? thrown);
 }
 

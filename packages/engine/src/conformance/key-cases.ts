@@ -262,7 +262,7 @@ async function expectWinner(opened: OpenedStore, race: Race, together: boolean):
   });
   // Reapplying records changes nothing.
   expectEqual((await opened.apply('orders', frames)).added, 0, 'records added by the same ones again');
-  await opened.inEachState(() => opened.expectRecords('orders', held));
+  await opened.expectKept('orders', held);
 }
 
 function expectKeys(

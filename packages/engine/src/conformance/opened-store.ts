@@ -8,26 +8,22 @@ import { bytesOf, groupOf, tagOfFrame } from './test-records.ts';
 export class OpenedStore {
   readonly engine: StoreEngine;
   readonly #disk: StoreDisk;
-  #store: Store;
+  /** The open store. It changes with each reopen(). */
+  store: Store;
 
   constructor(engine: StoreEngine, disk: StoreDisk, store: Store) {
     this.engine = engine;
     this.#disk = disk;
-    this.#store = store;
-  }
-
-  /** The open store. It changes with each reopen(). */
-  get store(): Store {
-    return this.#store;
+    this.store = store;
   }
 
   async reopen(): Promise<void> {
-    await this.#store.close();
-    this.#store = await this.#disk.open();
+    await this.store.close();
+    this.store = await this.#disk.open();
   }
 
   async apply(partition: string, frames: readonly Uint8Array[]): Promise<ApplyResult> {
-    return await this.#store.apply([groupOf(partition, frames)], []);
+    return await this.store.apply([groupOf(partition, frames)], []);
   }
 
   tagOf(partition: string, frame: Uint8Array): Uint8Array {
@@ -36,17 +32,22 @@ export class OpenedStore {
 
   /** Checks that a partition holds exactly these frames, in version order, with matching digests. */
   expectRecords(partition: string, frames: readonly Uint8Array[]): void {
-    expectEqual(framesOf(this.#store, partition), frames, `frames of ${partition}`);
-    const { records = 0, bytes = 0 } = this.#store.summary(partition) ?? {};
+    expectEqual(framesOf(this.store, partition), frames, `frames of ${partition}`);
+    const { records = 0, bytes = 0 } = this.store.summary(partition) ?? {};
     const expected = { records: frames.length, bytes: bytesOf(frames) };
     expectEqual({ records, bytes }, expected, `summary of ${partition}`);
-    expectDigests(this.#store, partition, { frames, tags: this.engine });
+    expectDigests(this.store, partition, { frames, tags: this.engine });
+  }
+
+  /** Like expectRecords(), in each state: see inEachState(). */
+  expectKept(partition: string, frames: readonly Uint8Array[]): Promise<void> {
+    return this.inEachState(() => this.expectRecords(partition, frames));
   }
 
   /** Runs a check right after a write, after the engine's background work, and after a restart. */
   async inEachState(check: () => void | Promise<void>): Promise<void> {
     await within('as acknowledged', check);
-    await this.#store.cleaned();
+    await this.store.cleaned();
     await within('once settled', check);
     await this.reopen();
     await within('after a restart', check);

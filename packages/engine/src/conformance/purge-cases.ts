@@ -8,7 +8,7 @@ import { expectEqual, expectFields, expectRejects, show } from './expect.ts';
 import { type OpenedStore, storeCase } from './opened-store.ts';
 import { framesOf, UNBOUNDED } from './store-digests.ts';
 import type { StoreCase } from './store-engine.ts';
-import { counters, frame, groupOf, keyedFrame, version } from './test-records.ts';
+import { counters, frame, framesFrom, groupOf, keyedFrame, version } from './test-records.ts';
 
 const put = (counter: number, key: string) => keyedFrame(version(counter), `v${counter}`, { key });
 const tombstone = (counter: number, key: string) =>
@@ -56,9 +56,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     );
     const repaired = await opened.store.apply([groupOf('orders', [frame(5)])], [], 'repair');
     expectFields(repaired, { added: 1, fenced: [] }, 'result of a repair');
-    await opened.inEachState(() =>
-      opened.expectRecords('orders', [...held.slice(0, 2), frame(5), frame(6), frame(7)]),
-    );
+    await opened.expectKept('orders', [...held.slice(0, 2), frame(5), frame(6), frame(7)]);
   }),
 
   storeCase('store: a fence raises the head, and creates an unknown partition', async (opened) => {
@@ -76,7 +74,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
       'a purge far above the head',
     );
     await opened.apply('orders', [frame(8), frame(9)]);
-    await opened.inEachState(() => opened.expectRecords('orders', [frame(9)]));
+    await opened.expectKept('orders', [frame(9)]);
   }),
 
   storeCase('store: a fence requires a matching purge watermark', async (opened) => {
@@ -94,7 +92,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
   }),
 
   storeCase('store: a fence is consistent with concurrent batches', async (opened) => {
-    const frames = counters(1, 40).map((counter) => frame(counter));
+    const frames = framesFrom(1, 40);
     await opened.apply('orders', frames.slice(0, 10));
     const below = () => framesOf(opened.store, 'orders').filter((one) => frameVersion(one).counter <= 25);
     const [earlier, atFence, later] = await Promise.all([
@@ -109,7 +107,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
       atFence.length < 25,
       'some writes are refused',
     );
-    await opened.inEachState(() => opened.expectRecords('orders', [...atFence, ...frames.slice(25)]));
+    await opened.expectKept('orders', [...atFence, ...frames.slice(25)]);
   }),
 
   storeCase('store: a purge removes only the tombstones at or below it', async (opened) => {
@@ -133,9 +131,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     await opened.apply('orders', [put(11, 'a'), tombstone(12, 'd')]);
     await opened.store.fence('orders', 12, 8);
     await opened.store.purge('orders', 12);
-    await opened.inEachState(() =>
-      opened.expectRecords('orders', [frame(4), put(7, 'back'), frame(10), put(11, 'a')]),
-    );
+    await opened.expectKept('orders', [frame(4), put(7, 'back'), frame(10), put(11, 'a')]);
   }),
 
   storeCase('store: records deleted by a purged tombstone are not resurrected', async (opened) => {
@@ -167,7 +163,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
       { ...nothing, added: 2 },
       'result of a session',
     );
-    await opened.inEachState(() => opened.expectRecords('orders', [frame(2), put(3, 'c'), ...held]));
+    await opened.expectKept('orders', [frame(2), put(3, 'c'), ...held]);
   }),
 
   storeCase('store: a purge above the fence drops all records at or below it', async (opened) => {
@@ -184,7 +180,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     const brought = [groupOf('orders', [frame(4), put(6, 'd'), put(7, 'back')])];
     expectFields(await opened.store.apply(brought, [], { purgedTo: 8 }), { added: 3 }, 'result of a session');
     const [four, six, seven] = [frame(4), put(6, 'd'), put(7, 'back')];
-    await opened.inEachState(() => opened.expectRecords('orders', [four, six, seven, ...held]));
+    await opened.expectKept('orders', [four, six, seven, ...held]);
   }),
 
   storeCase(

@@ -188,15 +188,10 @@ async function applyBatch(
   { batch, together, source }: Extract<Step, { readonly batch: unknown }>,
 ): Promise<void> {
   const brought = batch.map((record) => ({ partition: record.partition, frame: frameOf(record) }));
-  const ofPartition = (name: string) => brought.filter(({ partition }) => partition === name);
+  const framesIn = (name: string) => brought.filter((one) => one.partition === name).map((one) => one.frame);
   // Either one group per partition or one per record.
   const groups = together
-    ? PARTITIONS.map((name) =>
-        groupOf(
-          name,
-          ofPartition(name).map(({ frame }) => frame),
-        ),
-      ).filter(({ ends }) => ends.length > 0)
+    ? PARTITIONS.map((name) => groupOf(name, framesIn(name))).filter(({ ends }) => ends.length > 0)
     : brought.map(({ partition, frame }) => groupOf(partition, [frame]));
   let added = 0;
   const refused = new Map<Refusal, Set<string>>(REFUSALS.map((refusal) => [refusal, new Set()]));

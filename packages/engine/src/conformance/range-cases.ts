@@ -2,7 +2,6 @@
 
 import {
   allRows,
-  compareVersions,
   DIGEST_LAYOUT,
   formatVersion,
   frameVersion,
@@ -12,7 +11,6 @@ import {
   rowSpan,
   VERSION_HIGHEST,
   VERSION_LOWEST,
-  type Version,
   type VersionRange,
   versionAfter,
   versionBefore,
@@ -27,6 +25,8 @@ import {
   countersOf,
   entryOf,
   frame,
+  framesFrom,
+  framesWithin,
   groupOf,
   keyedFrame,
   version,
@@ -68,7 +68,7 @@ export const RANGE_CASES: readonly StoreCase[] = [
   }),
 
   storeCase('store: a page ends at its limit or its bytes, with at least one record', async (opened) => {
-    const frames = counters(1, 6).map((counter) => frame(counter, 'x'.repeat(100)));
+    const frames = framesFrom(1, 6, 'x'.repeat(100));
     await opened.apply('orders', frames);
     await opened.inEachState(() => {
       const expectPaged = (
@@ -94,7 +94,7 @@ export const RANGE_CASES: readonly StoreCase[] = [
   }),
 
   storeCase('store: versions are read in request order, skipping missing ones', async (opened) => {
-    const frames = counters(1, 5).map((counter) => frame(counter, 'x'.repeat(100)));
+    const frames = framesFrom(1, 5, 'x'.repeat(100));
     await opened.apply('orders', frames);
     await opened.inEachState(() => {
       const requested = [version(4), version(9), version(2), version(2, 7), version(5)];
@@ -122,8 +122,7 @@ export const RANGE_CASES: readonly StoreCase[] = [
       ];
       await opened.inEachState(async () => {
         for (const range of ranges) {
-          const inside = held.filter((one) => isInside(one, range));
-          if (descending) inside.reverse();
+          const inside = framesWithin(held, { ...range, descending });
           for (const limit of [1, 2, 7, inside.length, 100])
             await within(
               `from ${formatVersion(range.from)} to ${formatVersion(range.to)}, limit ${limit}`,
@@ -141,7 +140,7 @@ export const RANGE_CASES: readonly StoreCase[] = [
       await opened.store.cleaned();
       held.push(frame(rowSpan(level) + 1));
       await opened.apply('orders', held.slice(-1));
-      await opened.inEachState(() => opened.expectRecords('orders', held));
+      await opened.expectKept('orders', held);
     }
   }),
 
@@ -213,11 +212,6 @@ function beyond(range: VersionRange, last: Uint8Array | undefined): VersionRange
     range.descending === true ? versionBefore(frameVersion(last)) : versionAfter(frameVersion(last));
   if (next === undefined) return undefined;
   return range.descending === true ? { ...range, to: next } : { ...range, from: next };
-}
-
-function isInside(frame: Uint8Array, { from, to }: { from: Version; to: Version }): boolean {
-  const at = frameVersion(frame);
-  return compareVersions(at, from) >= 0 && compareVersions(at, to) <= 0;
 }
 
 function listingOf(

@@ -5,7 +5,7 @@ import { type HeldRecords, heldRecords, SketchDecoder, serveItems, serveSymbols 
 import { expectEqual } from './expect.ts';
 import { type OpenedStore, storeCase } from './opened-store.ts';
 import type { StoreCase } from './store-engine.ts';
-import { counters, countersOf, frame, groupOf, keyedFrame, version } from './test-records.ts';
+import { counters, countersOf, frame, framesFrom, groupOf, keyedFrame, version } from './test-records.ts';
 
 const SEGMENT = DIGEST_LAYOUT.segmentSize;
 const SYMBOLS = 40;
@@ -37,7 +37,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
   }),
 
   storeCase('store: a sketch covers the stored records, up to its limit', async (opened) => {
-    const made = counters(1, LIMITS.sketchRecordsMax + 1).map((counter) => frame(counter));
+    const made = framesFrom(1, LIMITS.sketchRecordsMax + 1);
     const segments = [{ from: 0, to: rowIndexOf(made.length, 0) }];
     for (let at = 0; at < made.length - 1; at += LIMITS.batchRecordsMax)
       await opened.apply('orders', made.slice(at, Math.min(at + LIMITS.batchRecordsMax, made.length - 1)));
@@ -94,7 +94,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
 
   storeCase('store: items that do not fit in one message can be requested again', async (opened) => {
     const value = 'x'.repeat(700_000);
-    const frames = counters(1, 8).map((counter) => frame(counter, value));
+    const frames = framesFrom(1, 8, value);
     await opened.store.apply([groupOf('orders', frames)], []);
     const unknown = { counter: 2, tagPrefix: new Uint8Array(8) };
     let open = [unknown, ...frames.map((bytes) => itemOf(opened, bytes)), unknown];

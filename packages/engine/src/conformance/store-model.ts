@@ -3,18 +3,16 @@ import {
   APPEND_NAMESPACE,
   compareClaims,
   compareTags,
-  compareVersions,
   formatVersion,
   frameKey,
   frameVersion,
   type KeyClaim,
   type RecordKey,
   type RecordSource,
-  type Version,
   type VersionRange,
 } from '@mendlog/core';
 import { show } from './expect.ts';
-import { byVersion } from './test-records.ts';
+import { byVersion, framesWithin } from './test-records.ts';
 
 interface Kept extends KeyClaim {
   readonly frame: Uint8Array;
@@ -78,8 +76,7 @@ export class PartitionModel {
     }
   }
 
-  fence(counter: number, purgedTo = this.purgedTo): void {
-    if (purgedTo !== this.purgedTo) return;
+  fence(counter: number): void {
     this.fencedTo = Math.max(this.fencedTo, counter);
     this.head = Math.max(this.head, counter);
   }
@@ -99,10 +96,8 @@ export class PartitionModel {
   }
 
   /** All records of the range, in its order. */
-  within({ from, to, descending }: Omit<VersionRange, 'limit'>): Uint8Array[] {
-    const isInside = (at: Version) => compareVersions(at, from) >= 0 && compareVersions(at, to) <= 0;
-    const frames = this.frames().filter((frame) => isInside(frameVersion(frame)));
-    return descending === true ? frames.reverse() : frames;
+  within(range: Omit<VersionRange, 'limit'>): Uint8Array[] {
+    return framesWithin(this.frames(), range);
   }
 
   holders(keys: readonly RecordKey[]): Uint8Array[] {

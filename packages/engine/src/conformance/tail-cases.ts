@@ -3,7 +3,7 @@ import { frameVersion, LIMITS, type TailPage, type TailRange } from '@mendlog/co
 import { expectEqual, expectThrows, expectTrue } from './expect.ts';
 import { storeCase } from './opened-store.ts';
 import type { StoreCase } from './store-engine.ts';
-import { counters, frame, groupOf, keyedFrame, version } from './test-records.ts';
+import { counters, frame, framesFrom, groupOf, keyedFrame, version } from './test-records.ts';
 
 const WIDE = { recordsMax: 1000, bytesMax: 1_000_000 };
 const [FIRST, SECOND] = [frame(5, 'of b'), frame(6, 'of b too')];
@@ -46,7 +46,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
   ...PAGED.map(({ limit, range, pages }) =>
     storeCase(`tail: pages follow one another without gaps and repeats (${limit})`, async (opened) => {
       for (const first of [1, 21, 41, 61, 81]) {
-        const batch = counters(first, first + 19).map((counter) => frame(counter, 'x'.repeat(100)));
+        const batch = framesFrom(first, first + 19, 'x'.repeat(100));
         await opened.apply('a', batch);
       }
       const found: string[] = [];
@@ -94,10 +94,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
   }),
 
   storeCase('tail: trimmed records are omitted, and current keyed records included', async (opened) => {
-    await opened.apply(
-      'a',
-      counters(1, 10).map((counter) => frame(counter)),
-    );
+    await opened.apply('a', framesFrom(1, 10));
     for (const counter of counters(1, 10))
       await opened.apply('keyed', [keyedFrame(version(counter), 'v', { key: 'k' })]);
     await opened.store.trim('a', 7);
@@ -110,11 +107,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
   }),
 
   storeCase('tail: the position of each record is a cursor just after it', async (opened) => {
-    for (const first of [1, 6, 11])
-      await opened.apply(
-        'a',
-        counters(first, first + 4).map((counter) => frame(counter)),
-      );
+    for (const first of [1, 6, 11]) await opened.apply('a', framesFrom(first, first + 4));
     await opened.inEachState(() => {
       const { storeId } = opened.store;
       for (const [i, { arrival, ordinal }] of opened.store.tail(WIDE).records.entries()) {

@@ -10,6 +10,7 @@ import {
   packItems,
   TAG_BYTES,
   type Version,
+  type VersionRange,
 } from '@mendlog/core';
 import type { StoreEngine } from './store-engine.ts';
 
@@ -39,6 +40,11 @@ export function counters(from: number, to: number): number[] {
   return Array.from({ length: to - from + 1 }, (_, i) => from + i);
 }
 
+/** Records without a key, with consecutive counters, both ends included. */
+export function framesFrom(from: number, to: number, value = ''): Uint8Array[] {
+  return counters(from, to).map((counter) => frame(counter, value));
+}
+
 export function countersOf(frames: readonly Uint8Array[]): number[] {
   return frames.map((bytes) => frameVersion(bytes).counter);
 }
@@ -64,4 +70,15 @@ export function tagOfFrame({ kernel, tagKeyOf }: TagKeys, partition: string, byt
 /** The listing entry of a frame. */
 export function entryOf(tags: TagKeys, partition: string, bytes: Uint8Array): ListingEntry {
   return { version: frameVersion(bytes), tag: tagOfFrame(tags, partition, bytes) };
+}
+
+/** Those of some ascending frames that are in a range, in its order. */
+export function framesWithin(
+  frames: readonly Uint8Array[],
+  range: Omit<VersionRange, 'limit'>,
+): Uint8Array[] {
+  const isInside = (at: Version) =>
+    compareVersions(at, range.from) >= 0 && compareVersions(at, range.to) <= 0;
+  const inside = frames.filter((one) => isInside(frameVersion(one)));
+  return range.descending === true ? inside.reverse() : inside;
 }

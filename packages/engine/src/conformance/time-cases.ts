@@ -70,9 +70,8 @@ export const TIME_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: an unknown partition has no time ranges', (opened) => {
+  storeCase('store: an unknown partition has no time ranges', async (opened) => {
     const found = opened.store.timeRanges('none', { fromMs: 0, toMs: 1e15 }, ALL);
     expectEqual(found, { ranges: [], next: undefined }, 'ranges');
-    return Promise.resolve();
   }),
 ];

@@ -4,7 +4,7 @@ import { expectEqual, expectFields, expectRejects } from './expect.ts';
 import { storeCase } from './opened-store.ts';
 import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.ts';
 import type { StoreCase } from './store-engine.ts';
-import { counters, countersOf, frame, groupOf, version } from './test-records.ts';
+import { counters, countersOf, frame, framesFrom, groupOf, version } from './test-records.ts';
 
 export const TRIM_CASES: readonly StoreCase[] = [
   storeCase('store: trimmed records stay gone and the head is kept, also across restarts', async (opened) => {
@@ -62,7 +62,7 @@ export const TRIM_CASES: readonly StoreCase[] = [
   storeCase('store: partitions trimmed during a cleanup are cleaned too', async (opened) => {
     const names = ['a', 'b', 'c', 'd'];
     const per = 3 * LIMITS.trimStepRecords;
-    const frames = counters(1, per).map((counter) => frame(counter));
+    const frames = framesFrom(1, per);
     for (const name of names) await opened.apply(name, frames);
     await Promise.all(names.toReversed().map((name) => opened.store.trim(name, per - 5)));
     await opened.store.trim('a', per - 1);
@@ -72,11 +72,7 @@ export const TRIM_CASES: readonly StoreCase[] = [
 
   storeCase('store: an interrupted cleanup resumes after a restart', async (opened) => {
     const later = frame(9001);
-    for (const from of [1, 4001])
-      await opened.apply(
-        'orders',
-        counters(from, from + 3999).map((n) => frame(n)),
-      );
+    for (const from of [1, 4001]) await opened.apply('orders', framesFrom(from, from + 3999));
     await opened.apply('orders', [later]);
     await opened.store.trim('orders', 9000);
     await opened.reopen();
@@ -90,7 +86,7 @@ export const TRIM_CASES: readonly StoreCase[] = [
     async (opened) => {
       const many = counters(1, 2 * LIMITS.trimStepRecords).map((origin) => frame(2, '', origin));
       await opened.apply('orders', [frame(1), ...many]);
-      const later = counters(3, 502).map((counter) => frame(counter));
+      const later = framesFrom(3, 502);
       await opened.apply('orders', later);
       await opened.store.trim('orders', 2);
       // Hidden immediately, and removed in the background.
@@ -108,7 +104,7 @@ export const TRIM_CASES: readonly StoreCase[] = [
   ),
 
   storeCase('store: a trim is consistent with concurrent batches', async (opened) => {
-    const frames = counters(1, 40).map((counter) => frame(counter));
+    const frames = framesFrom(1, 40);
     await opened.apply('orders', frames.slice(0, 10));
     const outcomes = await Promise.all([
       opened.store.apply([groupOf('orders', frames.slice(10, 20))], []),
@@ -117,6 +113,6 @@ export const TRIM_CASES: readonly StoreCase[] = [
     ]);
     expectFields(outcomes[2], { added: 20, trimmed: [] }, 'result of the later batch');
     await opened.store.cleaned();
-    await opened.inEachState(() => opened.expectRecords('orders', frames.slice(15)));
+    await opened.expectKept('orders', frames.slice(15));
   }),
 ];

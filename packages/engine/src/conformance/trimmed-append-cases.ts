@@ -60,7 +60,7 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
     // A new, higher attempt is accepted: its writer established that nothing was consumed.
     const later = append(11, id, 2);
     expectEqual((await opened.apply('orders', [early, later])).added, 1, 'records added');
-    await opened.inEachState(() => opened.expectRecords('orders', [frame(10), later]));
+    await opened.expectKept('orders', [frame(10), later]);
     await opened.store.trim('orders', 11);
     await opened.inEachState(() => expectStates(opened, [id], [trimmed(11, 2)]));
   }),
@@ -109,7 +109,7 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
     // A peer's retried appends are adopted even if the watermark does not rise.
     const later = packAppendClaims([{ id: other, attempt: 3, version: version(2) }]);
     await opened.store.trim('orders', 1, later);
-    await opened.inEachState(() => opened.expectRecords('orders', [frame(10)]));
+    await opened.expectKept('orders', [frame(10)]);
     const nothing = opened.store.trim('orders', 6, new Uint8Array(5));
     await expectRejects(nothing, 'MALFORMED', 'a trim with invalid claims');
   }),

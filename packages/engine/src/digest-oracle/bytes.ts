@@ -21,3 +21,7 @@ export function checkPacked(buffer: string, actual: number, unit: number): void 
   if (actual % unit !== 0)
     throw new TypeError(`${buffer} has length ${actual}: expected a multiple of ${unit}`);
 }
+
+export function checkSign(sign: number): void {
+  if (sign !== 1 && sign !== -1) throw new TypeError(`sign is ${String(sign)}: expected 1 or -1`);
+}

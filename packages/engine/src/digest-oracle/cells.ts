@@ -1,5 +1,5 @@
 /** The cells of a sketch in the oracle (the reference kernel): three bigints each, added modulo 2^64. */
-import { bytesView } from './bytes.ts';
+import { bytesView, readU64 } from './bytes.ts';
 import { itemHash } from './mapping.ts';
 
 export interface Cell {
@@ -43,12 +43,7 @@ export function equalCells(left: Cell, right: Cell): boolean {
 }
 
 export function readCell(bytes: Uint8Array): Cell {
-  const view = bytesView(bytes);
-  return {
-    counters: view.getBigUint64(0, true),
-    tags: view.getBigUint64(8, true),
-    seals: view.getBigUint64(16, true),
-  };
+  return { counters: readU64(bytes, 0), tags: readU64(bytes, 8), seals: readU64(bytes, 16) };
 }
 
 export function writeCell(bytes: Uint8Array, cell: Cell): void {

@@ -14,7 +14,7 @@ import {
   ROW_BYTES,
   TAG_BYTES,
 } from '@mendlog/core';
-import { bytesView, checkLength, checkPacked, readU64, unitsOf } from './bytes.ts';
+import { bytesView, checkLength, checkPacked, checkSign, readU64, unitsOf } from './bytes.ts';
 import { oracleSketch } from './sketch.ts';
 import { createOracleTree, type OracleBlake3 } from './tree.ts';
 
@@ -55,7 +55,7 @@ export function createOracleKernel(blake3: OracleBlake3): DigestKernel {
     addTags(rows, rowOf, tags, sign) {
       checkPacked('rows', rows.length, ROW_BYTES);
       checkLength('tags', tags.length, rowOf.length * TAG_BYTES);
-      if (sign !== 1 && sign !== -1) throw new TypeError(`sign is ${String(sign)}: expected 1 or -1`);
+      checkSign(sign);
       // Work on a copy, so that an error leaves the rows unchanged.
       const changed = rows.slice();
       for (const [i, row] of rowOf.entries()) {

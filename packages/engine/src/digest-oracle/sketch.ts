@@ -1,7 +1,7 @@
 /** The oracle's sketch: adding and removing items, and peeling them out of a difference. */
 
 import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH, SKETCH_SYMBOLS_MAX, TAG_BYTES } from '@mendlog/core';
-import { checkLength, checkPacked, readU64, unitsOf } from './bytes.ts';
+import { checkLength, checkPacked, checkSign, readU64, unitsOf } from './bytes.ts';
 import {
   addCells,
   type Cell,
@@ -150,10 +150,6 @@ function checkSymbols(buffer: string, first: number, cells: Uint8Array): number 
     throw new TypeError(`symbols from ${first} to ${end}: expected them from 0 to ${SKETCH_SYMBOLS_MAX}`);
   }
   return end;
-}
-
-function checkSign(sign: number): void {
-  if (sign !== 1 && sign !== -1) throw new TypeError(`sign is ${String(sign)}: expected 1 or -1`);
 }
 
 function readCells(bytes: Uint8Array): Cell[] {

@@ -2,16 +2,16 @@
 
 import { LIMITS, RELEASE_VERSION } from '@mendlog/core';
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
-import { Command, InvalidArgumentError, Option } from 'commander';
-import { lazyAction, run } from './common/run-command.ts';
+import { InvalidArgumentError, Option } from 'commander';
+import { lazyAction } from './common/run-command.ts';
 import { addCompletion } from './completion.ts';
 import { addClusterCommands } from './flags/cluster-commands.ts';
-import { CONFIG, SECRET_FILE } from './flags/shared-flags.ts';
+import { MendlogCommand } from './flags/mendlog-command.ts';
 import { addShipCommand } from './flags/ship-flags.ts';
 import { addTransferCommands } from './flags/transfer-flags.ts';
 import { integerFrom, listed, numberFrom } from './flags/value-parsers.ts';
 
-export const program = new Command('mendlog')
+export const program = new MendlogCommand('mendlog')
   .description('a self-healing replicated log')
   .version(RELEASE_VERSION);
 
@@ -62,7 +62,7 @@ program
   .option('--ready', 'check /readyz instead of /livez')
   .option('--synced', 'check /readyz?synced=true, before you restart the next node')
   .option('--listen <host:port>', 'its address (default: from its settings and, in a container, its flags)')
-  .option(...CONFIG)
+  .configOption()
   .action(lazyAction(async () => (await import('./server/probe.ts')).runProbe));
 
 program
@@ -70,8 +70,8 @@ program
   .description('check the data of a stopped node for corruption')
   .option('--data <dir>', 'data directory of the node')
   .option('--partitions', 'list the partitions that have records, instead of checking')
-  .option(...SECRET_FILE)
-  .option(...CONFIG)
+  .secretOption()
+  .configOption()
   .action(lazyAction(async () => (await import('./offline/check.ts')).runCheck));
 
 program
@@ -79,8 +79,8 @@ program
   .description('export the intact records of a damaged store')
   .requiredOption('--data <dir>', 'the damaged store, such as data/set-aside/store-1')
   .requiredOption('--to <dir>', 'empty directory that gets an export of each partition')
-  .option(...SECRET_FILE)
-  .option(...CONFIG)
+  .secretOption()
+  .configOption()
   .action(lazyAction(async () => (await import('./offline/salvage.ts')).runSalvage));
 
 program
@@ -88,8 +88,8 @@ program
   .description('convert the data of a stopped node to the current store format, as its start would')
   .option('--data <dir>', 'data directory of the node')
   .option('--to <dir>', 'write to this empty directory, and leave the original as it is')
-  .option(...SECRET_FILE)
-  .option(...CONFIG)
+  .secretOption()
+  .configOption()
   .action(lazyAction(async () => (await import('./offline/migrate.ts')).runMigrate));
 
 program.commandsGroup('Back up and copy data:');
@@ -115,7 +115,7 @@ withLocalCluster(
 )
   .option('--open', 'allow access without a token')
   .option('--open-if-new', 'allow it for a new directory, until a start requires tokens (as setup.sh does)')
-  .addOption(new Option('--tokens', 'require tokens, even with --open-if-new').conflicts('open'))
+  .optionExcluding(['open'], '--tokens', 'require tokens, even with --open-if-new')
   .action(lazyAction(async () => (await import('./local-cluster/dev.ts')).runDev));
 
 program
@@ -130,18 +130,16 @@ program
   )
   .option('--read-share <share>', 'fraction of requests that are reads, 0 to 1', numberFrom(0, 1), 0)
   .option('--base-port <port>', 'first port of the cluster, used by its gateway (default: 8080)', portNumber)
-  .option(...SECRET_FILE)
-  .option(...CONFIG)
+  .secretOption()
+  .configOption()
   .option('--json', 'print the result as one JSON object on the last line')
   .action(lazyAction(async () => (await import('./load-test/load-test.ts')).runLoadTest));
 
 program
   .command('integration-test')
   .description('start a temporary cluster, inject failures, and check that it heals')
-  .action(() =>
-    run(async (signal) =>
-      (await import('./integration-test/integration-test.ts')).runIntegrationTest(signal),
-    ),
+  .action(
+    lazyAction(async () => (await import('./integration-test/integration-test.ts')).runIntegrationTest),
   );
 
 addClusterCommands(program);
@@ -159,28 +157,28 @@ function usageSentence(text: string): string {
 }
 
 /** Adds the options shared by a node and a gateway. */
-function withServerOptions(command: Command): Command {
+function withServerOptions(command: MendlogCommand): MendlogCommand {
   return command
     .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
-    .option(...SECRET_FILE)
+    .secretOption()
     .option(
       '--previous-secret-file <file>',
       'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
     )
-    .option(...CONFIG)
+    .configOption()
     .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies');
 }
 
 /** Adds the options shared by the commands that start a local cluster. */
-function withLocalCluster(command: Command): Command {
+function withLocalCluster(command: MendlogCommand): MendlogCommand {
   return command
     .option(
       '--base-port <port>',
       'first of eight ports: gateway, three nodes, gateway (default: 8080)',
       portNumber,
     )
-    .option(...SECRET_FILE)
-    .option(...CONFIG);
+    .secretOption()
+    .configOption();
 }
 
 /** Collects the `--peer` values as text. They are parsed and validated later, together with the other settings. */

@@ -6,9 +6,10 @@ import { runBash } from '@mendlog/test-support/command';
 import { Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { Command, type Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { expect, test } from 'vitest';
 import { addClusterCommands } from '../src/flags/cluster-commands.ts';
+import { MendlogCommand } from '../src/flags/mendlog-command.ts';
 import { addShipCommand } from '../src/flags/ship-flags.ts';
 import { addTransferCommands } from '../src/flags/transfer-flags.ts';
 
@@ -50,7 +51,7 @@ async function causeLoss(nodes: Nodes, folder: string): Promise<string> {
 }
 
 test('help: a group lists the options of its default command, and its other commands do not', () => {
-  const program = new Command('mendlog');
+  const program = new MendlogCommand('mendlog');
   addClusterCommands(program);
   const jobs = program.commands.find((command) => command.name() === 'jobs');
   expect(jobs?.helpInformation()).toContain('--status');
@@ -59,7 +60,7 @@ test('help: a group lists the options of its default command, and its other comm
 });
 
 test('help: every command with --yes takes -y', () => {
-  const program = new Command('mendlog');
+  const program = new MendlogCommand('mendlog');
   addClusterCommands(program);
   addTransferCommands(program);
   const below = (command: Command): Option[] => [...command.options, ...command.commands.flatMap(below)];
@@ -70,7 +71,7 @@ test('help: every command with --yes takes -y', () => {
 test(
   'help: the examples work when run in order',
   async () => {
-    const program = new Command('mendlog');
+    const program = new MendlogCommand('mendlog');
     addClusterCommands(program);
     addShipCommand(program);
     const examples = examplesBelow(program);

@@ -1,12 +1,12 @@
 /** `mendlog demo`: starts a local cluster, runs the failure scenario on it, and keeps serving. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { makeDataDir } from '@mendlog/node/config';
 import { unlessAborted, untilStopped } from '../common/signals.ts';
-import type { ClusterProcesses } from '../local-cluster/cluster-processes.ts';
+import { ClusterProcesses } from '../local-cluster/cluster-processes.ts';
 import { type LocalClusterOptions, localCluster } from '../local-cluster/local-cluster-settings.ts';
 import { createPatientClient } from '../local-cluster/write-tracker.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
@@ -30,35 +30,33 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   const printer = new MessagePrinter();
   printer.say('Mendlog: three nodes, one of them about to die.');
   const files = options.input === undefined ? await findInputs() : await readInputs(options.input);
-  const { dataDir: given, access = 'open', clusterIn } = await localCluster(options, signal);
+  const { dataDir: given, access = 'open', ...local } = await localCluster(options, signal);
   if (given !== undefined) makeDataDir(given);
-  const keptDir = given === undefined ? undefined : resolve(given);
-  const dataDir = keptDir ?? mkdtempSync(join(tmpdir(), 'mendlog-'));
+  using temporary = new DisposableStack();
+  const dataDir =
+    given === undefined
+      ? temporary.use(mkdtempDisposableSync(join(tmpdir(), 'mendlog-'))).path
+      : resolve(given);
   // Offer the console's demo actions, which corrupt data, only in a temporary directory. One that the user named may
   // hold other data, now or later.
-  const hasActions = keptDir === undefined && !options.exit;
+  const hasActions = given === undefined && !options.exit;
   const env = { ...process.env, MENDLOG_ACCESS: access, ...(hasActions && EAGER_SCRUB) };
-  const cluster = clusterIn(dataDir, { env });
-  try {
-    await unlessAborted(signal, cluster.start());
-    printer.say(`Open ${cluster.gatewayUrl} to watch it.`);
-    await using client = createPatientClient(Object.values(cluster.nodeUrls));
-    // A signal during the scenario closes the client, which aborts its pending requests.
-    const result = await unlessAborted(signal, runScenario({ cluster, client, files, printer, signal }));
-    await showPatterns(client, printer, signal);
-    if (hasActions) cluster.demoActions = new DemoActions({ cluster, client, signal });
-    if (!options.exit) printExamples(printer, cluster, files[0]?.partition ?? 'events');
-    if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
-    if (!options.exit) {
-      cluster.isControlled = true;
-      await untilStopped(signal, { withStdin: false });
-      throw signal.reason;
-    }
-    return result.equal && result.missingAfterHeal === 0 && result.acknowledged === result.written ? 0 : 1;
-  } finally {
-    await cluster.stop();
-    if (keptDir === undefined) rmSync(dataDir, { recursive: true, force: true });
+  await using cluster = new ClusterProcesses({ ...local, dataDir, env });
+  await unlessAborted(signal, cluster.start());
+  printer.say(`Open ${cluster.gatewayUrl} to watch it.`);
+  await using client = createPatientClient(Object.values(cluster.nodeUrls));
+  // A signal during the scenario closes the client, which aborts its pending requests.
+  const result = await unlessAborted(signal, runScenario({ cluster, client, files, printer, signal }));
+  await showPatterns(client, printer, signal);
+  if (hasActions) cluster.demoActions = new DemoActions({ cluster, client, signal });
+  if (!options.exit) printExamples(printer, cluster, files[0]?.partition ?? 'events');
+  if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
+  if (!options.exit) {
+    cluster.isControlled = true;
+    await untilStopped(signal, { withStdin: false });
+    throw signal.reason;
   }
+  return result.equal && result.missingAfterHeal === 0 && result.acknowledged === result.written ? 0 : 1;
 }
 
 function printExamples(printer: MessagePrinter, cluster: ClusterProcesses, partition: string): void {

@@ -1,19 +1,20 @@
 /** Defines `mendlog consumers`. */
 
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import { clusterAction, clusterCommand, examples, exec, partitionCommand } from './shared-flags.ts';
+import { InvalidArgumentError, Option } from 'commander';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, clusterCommand, exec, partitionCommand } from './shared-flags.ts';
 import { pastTimeMs } from './value-parsers.ts';
 
-export function addConsumerCommands(program: Command): void {
+export function addConsumerCommands(program: MendlogCommand): void {
   const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
   const commands = async () => await import('../operating/consumers.ts');
-  const consumerCommand = (name: string): Command =>
+  const consumerCommand = (name: string): MendlogCommand =>
     partitionCommand(consumers, name).argument('<consumer>', 'name of the consumer');
 
   clusterCommand(consumers, 'list', { isDefault: true })
     .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('list all consumers, or those of a partition, with their lag (default)')
-    .addHelpText('after', examples('mendlog consumers'))
+    .examples('mendlog consumers')
     .action(clusterAction(async () => (await commands()).runList));
 
   consumerCommand('reset')
@@ -24,21 +25,16 @@ export function addConsumerCommands(program: Command): void {
         .makeOptionMandatory(),
     )
     .option('--create', 'create the consumer if it does not exist')
-    .addHelpText(
-      'after',
-      examples(
-        'mendlog consumers reset logs billing --to end --create',
-        'mendlog consumers reset logs billing --to 2h',
-      ),
+    .examples(
+      'mendlog consumers reset logs billing --to end --create',
+      'mendlog consumers reset logs billing --to 2h',
     )
-    .action((partition, name, options) =>
-      exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
-    );
+    .action(clusterAction(async () => (await commands()).runReset));
 
   consumerCommand('restrict')
     .argument('<tokens...>', 'ids or names of the tokens')
     .description('let only these tokens (IDs or names), and the cluster secret, run a consumer')
-    .addHelpText('after', examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e'))
+    .examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e')
     .action((partition, name, tokens, options) =>
       exec(async (signal) =>
         (await commands()).runRestrict([partition, name], { ...options, tokens }, signal),
@@ -47,7 +43,7 @@ export function addConsumerCommands(program: Command): void {
 
   consumerCommand('unrestrict')
     .description('let a consumer belong to the next token that runs it')
-    .addHelpText('after', examples('mendlog consumers unrestrict logs billing'))
+    .examples('mendlog consumers unrestrict logs billing')
     .action((partition, name, options) =>
       exec(async (signal) =>
         (await commands()).runRestrict([partition, name], { ...options, tokens: null }, signal),
@@ -56,10 +52,8 @@ export function addConsumerCommands(program: Command): void {
 
   consumerCommand('remove')
     .description('forget a consumer that is not active')
-    .addHelpText('after', examples('mendlog consumers remove logs billing'))
-    .action((partition, name, options) =>
-      exec(async (signal) => (await commands()).runRemove([partition, name], options, signal)),
-    );
+    .examples('mendlog consumers remove logs billing')
+    .action(clusterAction(async () => (await commands()).runRemove));
 }
 
 function consumerPlace(text: string): 'start' | 'end' | Date {

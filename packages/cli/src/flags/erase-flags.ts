@@ -1,9 +1,10 @@
 /** The flags of `erase` and `wipe`. */
-import { type Command, Option } from 'commander';
-import { clusterAction, clusterCommand, examples } from './shared-flags.ts';
+import { Option } from 'commander';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, clusterCommand } from './shared-flags.ts';
 import { durationMs } from './value-parsers.ts';
 
-export function addEraseCommands(program: Command): void {
+export function addEraseCommands(program: MendlogCommand): void {
   const wait = (): Option =>
     new Option(
       '--wait <duration>',
@@ -18,33 +19,28 @@ export function addEraseCommands(program: Command): void {
       '--record <version...>',
       'erase these records of one partition, instead of those that match a filter',
     )
-    .addOption(
-      new Option('--unreadable', 'erase the records of one partition that have no intact copy').conflicts([
-        'record',
-        'reapply',
-      ]),
+    .optionExcluding(
+      ['record', 'reapply'],
+      '--unreadable',
+      'erase the records of one partition that have no intact copy',
     )
     .option(
       '--backups <location>',
       "save receipts with the cluster's backups, so that restores leave the records out",
     )
-    .addOption(
-      new Option('--reapply', 'erase the records of all receipts in --backups again').conflicts([
-        'record',
-        'dryRun',
-      ]),
+    .optionExcluding(
+      ['record', 'dryRun'],
+      '--reapply',
+      'erase the records of all receipts in --backups again',
     )
     .option('--no-wipe', 'leave the bytes on disk until the next mendlog wipe')
     .addOption(wait())
     .option('--dry-run', 'only show what would be erased')
     .option('-y, --yes', 'do not ask for confirmation')
-    .addHelpText(
-      'after',
-      examples(
-        `mendlog erase 'logs*' 'user.email:="ann@example.com"' --dry-run`,
-        'mendlog erase logs --record 1042-0k3v9x2m7q1ab --no-wipe --yes',
-        "mendlog erase 'logs*' '*hunter2*' --backups ./backups --yes",
-      ),
+    .examples(
+      `mendlog erase 'logs*' 'user.email:="ann@example.com"' --dry-run`,
+      'mendlog erase logs --record 1042-0k3v9x2m7q1ab --no-wipe --yes',
+      "mendlog erase 'logs*' '*hunter2*' --backups ./backups --yes",
     )
     .action(clusterAction(async () => (await import('../operating/erase.ts')).runErase));
 
@@ -53,6 +49,6 @@ export function addEraseCommands(program: Command): void {
       'remove the bytes of all erased, deleted, overwritten, trimmed and dropped values from all nodes',
     )
     .addOption(wait())
-    .addHelpText('after', examples('mendlog wipe', 'mendlog wipe --wait 10m'))
+    .examples('mendlog wipe', 'mendlog wipe --wait 10m')
     .action(clusterAction(async () => (await import('../operating/wipe.ts')).runWipe));
 }

@@ -1,10 +1,10 @@
 /** Defines `mendlog inspect`. */
-import type { Command } from 'commander';
 import { withLogFormat } from './log-format-flags.ts';
-import { clusterAction, clusterCommand, examples, multiline } from './shared-flags.ts';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, clusterCommand, multiline } from './shared-flags.ts';
 import { integerFrom } from './value-parsers.ts';
 
-export function addInspectCommand(program: Command): void {
+export function addInspectCommand(program: MendlogCommand): void {
   withLogFormat(clusterCommand(program, 'inspect'))
     .argument('<source>', 'a file, which needs no cluster, - for stdin, or else a partition')
     .description('show the format, times, levels and fields detected in a log')
@@ -17,9 +17,6 @@ export function addInspectCommand(program: Command): void {
       1000,
     )
     .option('--partition', 'inspect the partition, even if a file has its name')
-    .addHelpText(
-      'after',
-      examples('mendlog inspect app.log', "mendlog inspect logs --time-layout '%d/%m/%Y %H:%M:%S'"),
-    )
+    .examples('mendlog inspect app.log', "mendlog inspect logs --time-layout '%d/%m/%Y %H:%M:%S'")
     .action(clusterAction(async () => (await import('../inspect/inspect.ts')).runInspect));
 }

@@ -1,7 +1,8 @@
 /** Defines the flags of a partition's own log format. */
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
+import type { MendlogCommand } from './mendlog-command.ts';
 
-export function withLogFormat(command: Command): Command {
+export function withLogFormat(command: MendlogCommand): MendlogCommand {
   return command
     .option('--pattern <pattern>', "parts of a text line, such as '<_time> [<user>] <_level> <_message>'")
     .option('--time-field <field>', 'field that holds the time')

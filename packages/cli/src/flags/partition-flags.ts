@@ -1,29 +1,30 @@
 /** Defines `mendlog partitions`. */
 
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
 import { withLogFormat } from './log-format-flags.ts';
-import { clusterAction, clusterCommand, examples, partitionCommand } from './shared-flags.ts';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, clusterCommand, partitionCommand } from './shared-flags.ts';
 import { byteCount, durationMs, integerFrom } from './value-parsers.ts';
 
-export function addPartitionCommands(program: Command): void {
+export function addPartitionCommands(program: MendlogCommand): void {
   const partitions = program.command('partitions').description('list and manage partitions');
   const commands = async () => await import('../operating/partitions.ts');
 
   clusterCommand(partitions, 'list', { isDefault: true })
     .description('list all partitions (default)')
-    .addHelpText('after', examples('mendlog partitions'))
+    .examples('mendlog partitions')
     .action(clusterAction(async () => (await commands()).runList));
 
   partitionCommand(partitions, 'show')
     .description('show a partition and its options')
-    .addHelpText('after', examples('mendlog partitions show logs --json'))
+    .examples('mendlog partitions show logs --json')
     .action(clusterAction(async () => (await commands()).runShow));
 
   withSettings(partitionCommand(partitions, 'create'))
     .description('create a partition with options (otherwise the first write creates it)')
     .option('--replicas <n>', 'replication factor (cannot be changed later)', integerFrom(1, 100))
-    .addHelpText('after', examples('mendlog partitions create audit --max-age 90d'))
+    .examples('mendlog partitions create audit --max-age 90d')
     .action(clusterAction(async () => (await commands()).runCreate));
 
   withSettings(partitionCommand(partitions, 'update'))
@@ -46,23 +47,23 @@ export function addPartitionCommands(program: Command): void {
       '-y, --yes',
       'do not ask before records are deleted, or a retention rule starts or stops applying',
     )
-    .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
+    .examples('mendlog partitions update audit --max-bytes 10G --no-max-age')
     .action(clusterAction(async () => (await commands()).runUpdate));
 
   partitionCommand(partitions, 'trim')
     .argument('<id>', 'id or version of the last record to delete')
     .description('delete records up to and including <id> on all nodes')
-    .addHelpText('after', examples('mendlog partitions trim logs 1'))
+    .examples('mendlog partitions trim logs 1')
     .action(clusterAction(async () => (await commands()).runTrim));
 
   partitionCommand(partitions, 'drop')
     .description('delete a partition, with its records and options, on all nodes')
     .option('-y, --yes', 'skip the confirmation prompt')
-    .addHelpText('after', examples('mendlog partitions drop audit --yes'))
+    .examples('mendlog partitions drop audit --yes')
     .action(clusterAction(async () => (await commands()).runDrop));
 }
 
-function withSettings(command: Command): Command {
+function withSettings(command: MendlogCommand): MendlogCommand {
   command
     .addOption(new Option('--consistency <level>', 'default consistency level').choices(CONSISTENCY_LEVELS))
     .option('--max-age <duration>', 'delete records older than this, such as 12h or 90d', durationMs)

@@ -1,12 +1,12 @@
 /** Defines the commands that write and read records: append, put, delete, get, keys, read, scan, tail and head. */
 
 import { LIMITS } from '@mendlog/core';
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
 import { VALUE_FORMATS } from '../records/value-format.ts';
+import type { MendlogCommand } from './mendlog-command.ts';
 import {
   clusterAction,
   clusterCommand,
-  examples,
   exec,
   field,
   multiline,
@@ -19,7 +19,7 @@ import { integerFrom, pastTimeMs, tailStart } from './value-parsers.ts';
 
 const CONDITION_NOTE = '(serial partitions only; exits with 5 if false)';
 
-export function addWriteCommands(program: Command): void {
+export function addWriteCommands(program: MendlogCommand): void {
   partitionCommand(program, 'append')
     .argument('[value...]', 'one value per record (default: read stdin)')
     .description(
@@ -38,13 +38,10 @@ export function addWriteCommands(program: Command): void {
       integerFrom(0, Number.MAX_SAFE_INTEGER),
     )
     .addOption(writeLevel())
-    .addHelpText(
-      'after',
-      examples(
-        'mendlog append logs "hello"',
-        'cat app.log | mendlog append logs',
-        'gzip <app.log | mendlog append logs --keep-going --multiline auto',
-      ),
+    .examples(
+      'mendlog append logs "hello"',
+      'cat app.log | mendlog append logs',
+      'gzip <app.log | mendlog append logs --keep-going --multiline auto',
     )
     .action(clusterAction(async () => (await import('../records/append.ts')).runAppend));
 
@@ -56,10 +53,7 @@ export function addWriteCommands(program: Command): void {
     .addOption(ifVersionOption())
     .addOption(formatOption())
     .addOption(writeLevel())
-    .addHelpText(
-      'after',
-      examples('mendlog put settings colour green', `mendlog put settings size '{"width": 3}' --format json`),
-    )
+    .examples('mendlog put settings colour green', `mendlog put settings size '{"width": 3}' --format json`)
     .action((name, key, value, options) =>
       exec(async (signal) =>
         (await import('../records/put-delete.ts')).runPut([name, key, value], options, signal),
@@ -72,18 +66,18 @@ export function addWriteCommands(program: Command): void {
     .addOption(ifAbsentOption())
     .addOption(ifVersionOption())
     .addOption(writeLevel())
-    .addHelpText('after', examples('mendlog delete settings size'))
+    .examples('mendlog delete settings size')
     .action(clusterAction(async () => (await import('../records/put-delete.ts')).runDelete));
 }
 
-export function addReadCommands(program: Command): void {
+export function addReadCommands(program: MendlogCommand): void {
   partitionCommand(program, 'get')
     .argument('<key>', 'key of the record')
     .description('print the current record for a key')
     .option('--raw', 'print only the value, unquoted')
     .addOption(outputFormat())
     .addOption(readLevel())
-    .addHelpText('after', examples('mendlog get settings colour --raw'))
+    .examples('mendlog get settings colour --raw')
     .action(clusterAction(async () => (await import('../records/read-get.ts')).runGet));
 
   partitionCommand(program, 'keys')
@@ -94,7 +88,7 @@ export function addReadCommands(program: Command): void {
     .option('--raw', 'print only the values, unquoted')
     .addOption(outputFormat())
     .addOption(readLevel())
-    .addHelpText('after', examples('mendlog keys settings --prefix col'))
+    .examples('mendlog keys settings --prefix col')
     .action(clusterAction(async () => (await import('../records/keys.ts')).runKeys));
 
   partitionCommand(program, 'read')
@@ -103,7 +97,7 @@ export function addReadCommands(program: Command): void {
     .option('--raw', 'print only the value, unquoted')
     .addOption(outputFormat())
     .addOption(readLevel())
-    .addHelpText('after', examples('mendlog read logs 1'))
+    .examples('mendlog read logs 1')
     .action(clusterAction(async () => (await import('../records/read-get.ts')).runRead));
 
   partitionCommand(program, 'scan')
@@ -121,10 +115,7 @@ export function addReadCommands(program: Command): void {
     .option('--raw', 'print only the values, unquoted')
     .addOption(outputFormat())
     .addOption(readLevel())
-    .addHelpText(
-      'after',
-      examples('mendlog scan logs --from-time 15m', 'mendlog scan logs --json --limit 100 | head -n 1'),
-    )
+    .examples('mendlog scan logs --from-time 15m', 'mendlog scan logs --json --limit 100 | head -n 1')
     .action(clusterAction(async () => (await import('../records/scan.ts')).runScan));
 
   clusterCommand(program, 'tail')
@@ -140,13 +131,13 @@ export function addReadCommands(program: Command): void {
     )
     .option('--raw', 'print only the values, unquoted')
     .addOption(outputFormat())
-    .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs', "mendlog tail 'log*'"))
+    .examples('mendlog tail logs -n 20', 'mendlog tail -f logs', "mendlog tail 'log*'")
     .action(clusterAction(async () => (await import('../records/tail.ts')).runTail));
 
   clusterCommand(program, 'head')
     .argument('<partition>', 'name of the partition, which ends in @serial')
     .description('print the highest counter of a serial partition, for append --if-head')
-    .addHelpText('after', examples('mendlog head ledger@serial'))
+    .examples('mendlog head ledger@serial')
     .action(clusterAction(async () => (await import('../records/head.ts')).runHead));
 }
 

@@ -1,15 +1,11 @@
 /** Defines `mendlog query` and `mendlog alert`. */
 
-import { type Command, Option } from 'commander';
-import { clusterAction, clusterCommand, examples, readLevel } from './shared-flags.ts';
+import { Option } from 'commander';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, clusterCommand, readLevel } from './shared-flags.ts';
 import { durationMs, integerFrom, pastTimeMs } from './value-parsers.ts';
 
-export function addSearchCommands(program: Command): void {
-  addQuery(program);
-  addAlert(program);
-}
-
-function addQuery(program: Command): void {
+export function addQueryCommand(program: MendlogCommand): void {
   const lines = (flags: string, where: string) =>
     new Option(flags, `also print this many lines ${where} each match`)
       .argParser(integerFrom(0, 2 ** 32 - 1))
@@ -23,11 +19,10 @@ function addQuery(program: Command): void {
       pastTimeMs,
     )
     .option('--to-time <time>', 'end time: a timestamp or an age', pastTimeMs)
-    .addOption(
-      new Option(
-        '-f, --follow',
-        'print the latest matches, oldest first, then new ones until Ctrl-C',
-      ).conflicts('toTime'),
+    .optionExcluding(
+      ['toTime'],
+      '-f, --follow',
+      'print the latest matches, oldest first, then new ones until Ctrl-C',
     )
     .addOption(readLevel())
     .description('filter and aggregate logs of any common format')
@@ -44,8 +39,8 @@ function addQuery(program: Command): void {
       '--time-zone <zone>',
       'zone of time buckets and of dates in the query, such as Europe/Berlin (default: UTC)',
     )
-    .addOption(new Option('--csv', 'print CSV with a header').conflicts(['json', 'raw']))
-    .addOption(new Option('--raw', 'print only the original lines').conflicts('json'))
+    .optionExcluding(['json', 'raw'], '--csv', 'print CSV with a header')
+    .optionExcluding(['json'], '--raw', 'print only the original lines')
     .addOption(
       new Option(
         '--format <format>',
@@ -54,19 +49,16 @@ function addQuery(program: Command): void {
         .choices(['records', 'bytes'])
         .conflicts(['csv', 'raw', 'afterContext', 'beforeContext', 'context']),
     )
-    .addHelpText(
-      'after',
-      examples(
-        "mendlog query 'log*' '_level:>=error' --from-time 1h",
-        "mendlog query logs 'status:>=500 | top 10 by (path)'",
-        "mendlog query logs '* | stats by (_time:5m) count() as n, quantile(0.99, responseTime) as p99'",
-        "mendlog query '*' '_level:>=warn | patterns'",
-      ),
+    .examples(
+      "mendlog query 'log*' '_level:>=error' --from-time 1h",
+      "mendlog query logs 'status:>=500 | top 10 by (path)'",
+      "mendlog query logs '* | stats by (_time:5m) count() as n, quantile(0.99, responseTime) as p99'",
+      "mendlog query '*' '_level:>=warn | patterns'",
     )
     .action(clusterAction(async () => (await import('../search/query.ts')).runQuery));
 }
 
-function addAlert(program: Command): void {
+export function addAlertCommand(program: MendlogCommand): void {
   const duration = (flags: string, description: string) =>
     new Option(flags, description).argParser(durationMs);
 
@@ -85,7 +77,7 @@ function addAlert(program: Command): void {
     .option('--no-late', 'do not report matches that arrive with a time outside the period')
     .option('--state <dir>', 'where to remember what was checked and posted (default: in ~/.local/state)')
     .option('--webhook <url>', 'where to post, such as a Slack incoming webhook')
-    .addOption(new Option('--webhook-file <file>', 'read that URL from a file').conflicts('webhook'))
+    .optionExcluding(['webhook'], '--webhook-file <file>', 'read that URL from a file')
     .addOption(
       duration('--every <duration>', 'time between checks (default: a fifth of --over, at most 30s)'),
     )
@@ -93,6 +85,6 @@ function addAlert(program: Command): void {
     .option('--console-url <url>', "the console's address in links (default: the cluster's)")
     .option('--once', 'check once and exit; the webhook is then optional')
     .addOption(readLevel())
-    .addHelpText('after', examples("mendlog alert logs '_level:>=error' --over 5m --above 10 --once"))
+    .examples("mendlog alert logs '_level:>=error' --over 5m --above 10 --once")
     .action(clusterAction(async () => (await import('../alert/alert.ts')).runAlert));
 }

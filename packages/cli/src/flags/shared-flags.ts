@@ -1,32 +1,28 @@
 /** Options and helpers shared by the commands that operate on a running cluster. */
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
-import { type Command, Help, Option } from 'commander';
+import { Help, Option } from 'commander';
 import { exitStatusOf } from '../common/exit-status.ts';
 import { type CommandRun, lazyAction, run } from '../common/run-command.ts';
 import { namingTokenSource } from '../connection/token-variable.ts';
+import type { MendlogCommand } from './mendlog-command.ts';
 import { addedField, listed, regularExpression } from './value-parsers.ts';
 
-export const SECRET_FILE = [
-  '--secret-file <file>',
-  'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)',
-] as const;
-export const CONFIG = [
-  '--config <file>',
-  'configuration file (default: mendlog.json, if it exists)',
-] as const;
-
-export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
+export function clusterCommand(
+  program: MendlogCommand,
+  name: string,
+  how: { isDefault?: boolean } = {},
+): MendlogCommand {
   const command = how.isDefault ? defaultCommand(program, name) : program.command(name);
   return withCluster(command).option('--json', 'print one JSON object per line');
 }
 
 /** Adds a cluster command whose first argument is the name of a partition. */
-export function partitionCommand(program: Command, name: string): Command {
+export function partitionCommand(program: MendlogCommand, name: string): MendlogCommand {
   return clusterCommand(program, name).argument('<partition>', 'name of the partition');
 }
 
 /** Adds the command that a group runs if none is named. The group then accepts its options, so its help lists them. */
-export function defaultCommand(group: Command, name: string): Command {
+export function defaultCommand(group: MendlogCommand, name: string): MendlogCommand {
   const added = group.command(name, { isDefault: true });
   // The group's other commands inherit this configuration.
   group.configureHelp({
@@ -36,20 +32,15 @@ export function defaultCommand(group: Command, name: string): Command {
 }
 
 /** Adds the options that find a running cluster. */
-export function withCluster(command: Command): Command {
+export function withCluster(command: MendlogCommand): MendlogCommand {
   return command
     .option(
       '--cluster <url>',
       'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
       listed,
     )
-    .option(...SECRET_FILE)
-    .option(...CONFIG);
-}
-
-/** Formats the examples of a help page. A test runs every one of them. */
-export function examples(...lines: readonly string[]): string {
-  return `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
+    .secretOption()
+    .configOption();
 }
 
 /** Runs a cluster command and sets its exit status, which is 0 if the reader closes the pipe early, as `head` does. */

@@ -1,9 +1,10 @@
 /** Defines `mendlog ship`. */
-import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, field, multiline, writeLevel } from './shared-flags.ts';
+import { Option } from 'commander';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterCommand, exec, field, multiline, writeLevel } from './shared-flags.ts';
 import { listed } from './value-parsers.ts';
 
-export function addShipCommand(program: Command): void {
+export function addShipCommand(program: MendlogCommand): void {
   clusterCommand(program, 'ship')
     .argument(
       '<partition>',
@@ -28,7 +29,7 @@ export function addShipCommand(program: Command): void {
     .option('--tls-key <file>', 'private key of that certificate')
     .option('--tls-client-ca <file>', 'accept only senders with a certificate from this issuer')
     .addOption(writeLevel())
-    .addHelpText('after', examples("mendlog ship app '*.log' --state ship-state --once"))
+    .examples("mendlog ship app '*.log' --state ship-state --once")
     .action((partition, patterns, options) =>
       exec(async (signal) =>
         (await import('../ship/ship.ts')).runShip({ ...options, partition, patterns }, signal),

@@ -1,10 +1,10 @@
 /** Defines `mendlog token`. */
 
-import type { Command } from 'commander';
-import { clusterAction, clusterCommand, examples } from './shared-flags.ts';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, clusterCommand } from './shared-flags.ts';
 import { durationMs, listed } from './value-parsers.ts';
 
-export function addTokenCommands(program: Command): void {
+export function addTokenCommands(program: MendlogCommand): void {
   const tokens = program.command('token').description('create, list and revoke tokens');
   const commands = async () => await import('../operating/tokens.ts');
   const allow = (what: string) => `allow ${what} (partition name or pattern, such as orders*; repeatable)`;
@@ -29,23 +29,20 @@ export function addTokenCommands(program: Command): void {
       '--keep <file>',
       'save the token to a file instead of printing it; keeps a valid token that has these permissions',
     )
-    .addHelpText(
-      'after',
-      examples(
-        "mendlog token create --read 'orders*' --append 'orders*' --expires 30d",
-        'mendlog token create --name shipper --append logs',
-      ),
+    .examples(
+      "mendlog token create --read 'orders*' --append 'orders*' --expires 30d",
+      'mendlog token create --name shipper --append logs',
     )
     .action(clusterAction(async () => (await commands()).runCreate));
 
   clusterCommand(tokens, 'list', { isDefault: true })
     .description('list the tokens that you can revoke (default)')
-    .addHelpText('after', examples('mendlog token'))
+    .examples('mendlog token')
     .action(clusterAction(async () => (await commands()).runList));
 
   clusterCommand(tokens, 'revoke')
     .argument('<token>', 'id or name of the token')
     .description('revoke a token by id or name, and all tokens created with it')
-    .addHelpText('after', examples('mendlog token revoke shipper'))
+    .examples('mendlog token revoke shipper')
     .action(clusterAction(async () => (await commands()).runRevoke));
 }

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { lazyAction, run } from '../common/run-command.ts';
-import { CONFIG, clusterAction, defaultCommand, exec, SECRET_FILE, withCluster } from './shared-flags.ts';
+import type { MendlogCommand } from './mendlog-command.ts';
+import { clusterAction, defaultCommand, exec, withCluster } from './shared-flags.ts';
 import { durationMs, integerFrom, listed } from './value-parsers.ts';
 
 const BACKUP = [
@@ -31,7 +32,7 @@ function clusterFromEnvironment(directory: 'data' | 'to'): (command: Command) =>
   };
 }
 
-export function addTransferCommands(program: Command): void {
+export function addTransferCommands(program: MendlogCommand): void {
   const online = async () => await import('../transfer/cluster-backup.ts');
   const offline = async () => await import('../transfer/node-backup.ts');
 
@@ -42,16 +43,10 @@ export function addTransferCommands(program: Command): void {
     .addOption(clusterOption('data'))
     .hook('preAction', clusterFromEnvironment('data'))
     .requiredOption('--to <dir>', 'backup directory (for a node: empty or missing), or s3://bucket/prefix')
-    .addOption(
-      new Option('--allow-incomplete', 'if records have no intact copy, save all others').conflicts('data'),
-    )
-    .addOption(
-      new Option('--new-cluster', 'continue a location that holds backups of another cluster').conflicts(
-        'data',
-      ),
-    )
-    .option(...SECRET_FILE)
-    .option(...CONFIG)
+    .optionExcluding(['data'], '--allow-incomplete', 'if records have no intact copy, save all others')
+    .optionExcluding(['data'], '--new-cluster', 'continue a location that holds backups of another cluster')
+    .secretOption()
+    .configOption()
     .action((options, command: Command) => {
       if (options.cluster !== undefined)
         return exec(async (signal) => (await online()).runClusterBackup(options, signal));
@@ -79,8 +74,8 @@ export function addTransferCommands(program: Command): void {
     .argument('<dir>', 'backup directory, or s3://bucket/prefix')
     .description('read a whole backup, in a directory or S3, and verify it against its manifest')
     .option(...BACKUP)
-    .option(...SECRET_FILE)
-    .option(...CONFIG)
+    .secretOption()
+    .configOption()
     .action((dir, options) =>
       run(async (signal) =>
         isClusterBackup(dir) || options.backup !== undefined
@@ -100,33 +95,30 @@ export function addTransferCommands(program: Command): void {
     .addOption(clusterOption('to', 'id'))
     .hook('preAction', clusterFromEnvironment('to'))
     .addOption(new Option(...BACKUP).conflicts('to'))
-    .addOption(
-      new Option(
-        '--partition <name>',
-        'restore only this partition, into a cluster that may be in use',
-      ).conflicts('to'),
+    .optionExcluding(
+      ['to'],
+      '--partition <name>',
+      'restore only this partition, into a cluster that may be in use',
     )
     .option('--into <name>', 'restore the partition under another name, as is needed after a drop or trim')
-    .addOption(
-      new Option(
-        '--retention',
-        'apply the retention limits and rules, even if they delete restored records',
-      ).conflicts('to'),
+    .optionExcluding(
+      ['to'],
+      '--retention',
+      'apply the retention limits and rules, even if they delete restored records',
     )
-    .addOption(
-      new Option(
-        '--no-retention',
-        'leave out the retention limits and rules, so that expired records stay',
-      ).conflicts('to'),
+    .optionExcluding(
+      ['to'],
+      '--no-retention',
+      'leave out the retention limits and rules, so that expired records stay',
     )
-    .addOption(
-      new Option('--tokens', "restore the backup's tokens, also any that were revoked since").conflicts(
-        'partition',
-      ),
+    .optionExcluding(
+      ['partition'],
+      '--tokens',
+      "restore the backup's tokens, also any that were revoked since",
     )
     .option('--no-tokens', "leave out the backup's tokens")
-    .option(...SECRET_FILE)
-    .option(...CONFIG)
+    .secretOption()
+    .configOption()
     .action((dir, options, command: Command) => {
       if (options.into !== undefined && options.partition === undefined)
         command.error('--into needs --partition <name>');
@@ -146,14 +138,13 @@ export function addTransferCommands(program: Command): void {
     .hook('preAction', clusterFromEnvironment('data'))
     .requiredOption('--partition <name>', 'partition to export')
     .option('--to <file>', 'file to create (default: - for stdout)')
-    .addOption(
-      new Option(
-        '--allow-incomplete',
-        "export a stopped node's copy, although it may lack records or have deleted ones",
-      ).conflicts('cluster'),
+    .optionExcluding(
+      ['cluster'],
+      '--allow-incomplete',
+      "export a stopped node's copy, although it may lack records or have deleted ones",
     )
-    .option(...SECRET_FILE)
-    .option(...CONFIG)
+    .secretOption()
+    .configOption()
     .action((options, command: Command) => {
       if (isS3(options.to ?? ''))
         command.error('an export is written to a file or stdout: for S3, use mirror or backup');
@@ -185,8 +176,8 @@ export function addTransferCommands(program: Command): void {
       '--backups <location>',
       "leave out the erased records that have receipts with the cluster's backups",
     )
-    .option(...SECRET_FILE)
-    .option(...CONFIG)
+    .secretOption()
+    .configOption()
     .addHelpText(
       'after',
       '\nWith --cluster, the file can be the folder of a mirrored day: s3://bucket/partition=api/date=2026-11-24',

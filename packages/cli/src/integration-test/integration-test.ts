@@ -1,5 +1,5 @@
 /** `mendlog integration-test`: checks that a temporary cluster on free ports recovers from failures. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@mendlog/node/free-ports';
@@ -12,24 +12,23 @@ import { playScenario } from './scenario.ts';
 import { StepFailed, Steps } from './steps.ts';
 
 /** Runs the integration test, and returns exit status 0 if every step passes. */
-export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
+export async function runIntegrationTest(_options: object, signal: AbortSignal): Promise<number> {
   const printer = new MessagePrinter();
   printer.say('Mendlog: an integration test on a temporary cluster.');
   const steps = new Steps(printer);
   const startedMs = performance.now();
   const basePort = await unlessAborted(signal, freePort(CLUSTER_PORTS));
-  const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-'));
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'mendlog-'));
+  const dataDir = directory.path;
   // Use a separate working directory and no MENDLOG_ variables, so local settings cannot affect the test.
-  const cluster = new ClusterProcesses({
-    basePort,
-    dataDir,
-    cwd: dataDir,
-    env: withoutSettings(process.env),
-  });
-  const client = createPatientClient(Object.values(cluster.nodeUrls));
+  const env = Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !name.startsWith('MENDLOG_')),
+  );
+  await using cluster = new ClusterProcesses({ basePort, dataDir, cwd: dataDir, env });
+  await using client = createPatientClient(Object.values(cluster.nodeUrls));
   const api = new GatewayApi(cluster.gatewayUrl, signal);
   try {
-    await unlessAborted(signal, playScenario({ cluster, dataDir, api, client, steps }));
+    await unlessAborted(signal, playScenario({ cluster, api, client, steps }));
     printer.say(`${steps.passed} steps, all ok, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
     return 0;
   } catch (thrown) {
@@ -37,13 +36,5 @@ export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
     if (!(thrown instanceof StepFailed)) throw thrown;
     printer.say(`${steps.passed} steps ok, then ${thrown.message}`);
     return 1;
-  } finally {
-    await client.close();
-    await cluster.stop();
-    rmSync(dataDir, { recursive: true, force: true });
   }
-}
-
-function withoutSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('MENDLOG_')));
 }

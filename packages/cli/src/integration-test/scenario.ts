@@ -3,7 +3,6 @@
  * anti-entropy. Then all nodes are killed at once. The replicas are read separately and compared record by
  * record.
  */
-import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { forEachConcurrently } from '@mendlog/core';
 import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.ts';
@@ -14,7 +13,6 @@ import { must, type Steps } from './steps.ts';
 
 export interface Stage {
   readonly cluster: ClusterProcesses;
-  readonly dataDir: string;
   readonly api: GatewayApi;
   readonly client: Client;
   readonly steps: Steps;
@@ -27,7 +25,7 @@ const SHARE_BEFORE_KILL = 0.6;
 const SHARE_OF_HINTS_DROPPED = 0.5;
 const READS_AT_ONCE = 16;
 
-export async function playScenario({ cluster, dataDir, api, client, steps }: Stage): Promise<void> {
+export async function playScenario({ cluster, api, client, steps }: Stage): Promise<void> {
   const lines = generateLines(PARTITIONS, LINES_EACH);
   const written = new WriteTracker(client);
   const write = async (from: number, to: number) => {
@@ -100,7 +98,7 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
   await steps.step('every record is read back at QUORUM', () => readBack(written, client));
   await steps.step('all three killed at once hold the same records, each read alone', async () => {
     await Promise.all(NODE_IDS.map((nodeId) => cluster.kill(nodeId)));
-    return await compareReplicas(dataDir, written);
+    return await compareReplicas(cluster, written);
   });
   await steps.step('all three return at once and serve what they held', async () => {
     await Promise.all(NODE_IDS.map((nodeId) => cluster.startNode(nodeId)));
@@ -113,7 +111,7 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
   });
   await steps.step('after a graceful shutdown they hold the same records, each read alone', async () => {
     await cluster.stop();
-    return await compareReplicas(dataDir, written);
+    return await compareReplicas(cluster, written);
   });
 }
 
@@ -133,9 +131,9 @@ async function readBack(written: WriteTracker, client: Client): Promise<string> 
 }
 
 /** Compares each replica with the first, and the first with the acknowledged writes. */
-async function compareReplicas(dataDir: string, written: WriteTracker): Promise<string> {
+async function compareReplicas(cluster: ClusterProcesses, written: WriteTracker): Promise<string> {
   const replicas: ReplicaRecords[] = [];
-  for (const nodeId of NODE_IDS) replicas.push(await readReplica(join(dataDir, nodeId), PARTITIONS));
+  for (const nodeId of NODE_IDS) replicas.push(await readReplica(cluster.dataDirOf(nodeId), PARTITIONS));
   const [first, ...others] = replicas;
   if (first === undefined) throw new TypeError('there is no replica to compare');
   for (const other of others) {

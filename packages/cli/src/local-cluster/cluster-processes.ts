@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { Supervisor } from '@mendlog/node';
 import { unusablePort } from '@mendlog/node/free-ports';
+import { ifAvailable } from '../common/file-errors.ts';
 import { MAIN } from '../main-file.ts';
 import { controlNodes } from './node-control.ts';
 
@@ -43,7 +44,7 @@ interface Running {
   startingUntilMs: number;
 }
 
-export class ClusterProcesses {
+export class ClusterProcesses implements AsyncDisposable {
   readonly gatewayUrl: string;
   readonly nodeUrls: Readonly<Record<NodeId, string>>;
   readonly #options: ClusterOptions;
@@ -105,6 +106,10 @@ export class ClusterProcesses {
         clearTimeout(timer);
       }),
     );
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 
   get #supervisor(): Required<Supervisor> {
@@ -202,12 +207,8 @@ function errorMessageIn(errors: string): string | undefined {
  */
 function silentExit(ending: string | number | null, dataDir: string): string {
   const exited = `it exited (${ending}) without an error message`;
-  try {
-    const { bavail, bsize } = statfsSync(dataDir);
-    return bavail * bsize < STORE_BYTES_MIN ? `${exited}, and the disk is full` : exited;
-  } catch {
-    return exited;
-  }
+  const disk = ifAvailable(() => statfsSync(dataDir));
+  return disk && disk.bavail * disk.bsize < STORE_BYTES_MIN ? `${exited}, and the disk is full` : exited;
 }
 
 /** Rejects with BAD_CONFIG, naming the port, if any of the cluster's eight ports is in use. */

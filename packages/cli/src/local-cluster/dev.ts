@@ -5,7 +5,7 @@ import { makeDataDir } from '@mendlog/node/config';
 import { readSecret } from '../common/secret.ts';
 import { unlessAborted, untilStopped } from '../common/signals.ts';
 import { MessagePrinter } from '../terminal/message-printer.ts';
-import { type ClusterProcesses, NODE_IDS } from './cluster-processes.ts';
+import { ClusterProcesses, NODE_IDS } from './cluster-processes.ts';
 import { type AccessFlags, devSecretFile, devToken, keepOutOfGit, settleAccess } from './dev-access.ts';
 import { type LocalClusterOptions, localCluster } from './local-cluster-settings.ts';
 
@@ -25,20 +25,16 @@ export async function runDev(
   const hasSecret = readSecret(local.secretFile) !== undefined;
   const secretFile = hasSecret ? local.secretFile : devSecretFile(dataDir, { isNew, open });
   const env = { ...process.env, MENDLOG_ACCESS: open ? 'open' : 'tokens' };
-  const cluster = local.clusterIn(dataDir, { secretFile, env });
-  try {
-    await unlessAborted(signal, cluster.start());
-    const keepsToken = !open || (options.openIfNew === true && (hasSecret || secretFile !== undefined));
-    const token = keepsToken
-      ? await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal))
-      : undefined;
-    cluster.isControlled = true;
-    printInstructions(cluster, { dataDir, isNew, token: open ? undefined : token });
-    await untilStopped(signal, { withStdin: false });
-    throw signal.reason;
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = new ClusterProcesses({ ...local, dataDir, secretFile, env });
+  await unlessAborted(signal, cluster.start());
+  const keepsToken = !open || (options.openIfNew === true && (hasSecret || secretFile !== undefined));
+  const token = keepsToken
+    ? await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal))
+    : undefined;
+  cluster.isControlled = true;
+  printInstructions(cluster, { dataDir, isNew, token: open ? undefined : token });
+  await untilStopped(signal, { withStdin: false });
+  throw signal.reason;
 }
 
 function printInstructions(

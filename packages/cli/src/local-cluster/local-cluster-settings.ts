@@ -3,7 +3,7 @@ import type { Config } from '@mendlog/node/config';
 import { readConfig } from '../common/config.ts';
 import { readSecrets } from '../common/secret.ts';
 import { unlessAborted } from '../common/signals.ts';
-import { type ClusterOptions, ClusterProcesses, checkPortsAreFree } from './cluster-processes.ts';
+import { type ClusterOptions, checkPortsAreFree } from './cluster-processes.ts';
 
 export interface LocalClusterOptions {
   readonly data?: string;
@@ -12,14 +12,8 @@ export interface LocalClusterOptions {
   readonly config?: string;
 }
 
-export interface LocalCluster {
-  /** The configured data directory, if any. */
-  readonly dataDir: string | undefined;
-  readonly secretFile: string | undefined;
-  readonly access: Config['access'];
-  /** Creates the cluster without starting it. */
-  clusterIn(dataDir: string, options?: Pick<ClusterOptions, 'secretFile' | 'env'>): ClusterProcesses;
-}
+/** The data directory is undefined unless one is configured. */
+export type LocalCluster = Pick<Config, 'dataDir' | 'access'> & Omit<ClusterOptions, 'dataDir'>;
 
 /**
  * Loads the settings of a local cluster. Checks the ports and the secret before anything is created, so that a failure
@@ -32,11 +26,6 @@ export async function localCluster(
   const config: Config = readConfig({ 'ports.base': basePort, dataDir: data, secretFile }, configFile);
   readSecrets(config.secretFile);
   await unlessAborted(signal, checkPortsAreFree(config['ports.base']));
-  const shared = { basePort: config['ports.base'], secretFile: config.secretFile, configFile };
-  return {
-    dataDir: config.dataDir,
-    secretFile: config.secretFile,
-    access: config.access,
-    clusterIn: (dataDir, options) => new ClusterProcesses({ ...shared, ...options, dataDir }),
-  };
+  const { dataDir, access } = config;
+  return { dataDir, access, basePort: config['ports.base'], secretFile: config.secretFile, configFile };
 }

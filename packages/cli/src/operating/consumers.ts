@@ -30,7 +30,8 @@ export async function runList(
 }
 
 export async function runReset(
-  [partition, name]: Named,
+  partition: string,
+  name: string,
   options: ClusterOptions & { readonly to: 'start' | 'end' | Date; readonly create?: boolean },
   signal: AbortSignal,
 ): Promise<void> {
@@ -87,7 +88,8 @@ export async function warnIfUnknown(
 }
 
 export async function runRemove(
-  [partition, name]: Named,
+  partition: string,
+  name: string,
   options: ClusterOptions,
   signal: AbortSignal,
 ): Promise<void> {

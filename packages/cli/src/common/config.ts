@@ -1,7 +1,7 @@
 /** The settings of a command: its options, the environment, and mendlog.json. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { MendlogError, textOf } from '@mendlog/core';
+import { textOf } from '@mendlog/core';
 import {
   type Config,
   mergeSettings,
@@ -13,7 +13,7 @@ import {
   settingsOfOptions,
 } from '@mendlog/node/config';
 import { expandPath } from './expand-path.ts';
-import { whyUnreadable } from './file-errors.ts';
+import { cannotRead } from './file-errors.ts';
 
 const DEFAULT_FILE = 'mendlog.json';
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -41,18 +41,21 @@ function withPaths(source: Source, pathOf: (name: string) => string): Source {
 }
 
 function readFile(file: string): Source {
-  let bytes: Uint8Array;
-  try {
-    if (statSync(file).size > FILE_BYTES_MAX) throw new Error('it is larger than 1 MiB');
-    bytes = readFileSync(file);
-  } catch (cause) {
-    throw unreadable(file, whyUnreadable(cause), cause);
-  }
-  const text = textOf(bytes);
-  if (text === undefined)
-    throw unreadable(file, `${lineWithoutText(bytes)} is not UTF-8: save it with that encoding`);
+  const text = readText(file);
   const folder = dirname(resolve(file));
   return withPaths(settingsOfFile(text, file), (name) => resolve(folder, expandPath(name, folder)));
+}
+
+function readText(file: string): string {
+  try {
+    if (statSync(file).size > FILE_BYTES_MAX) throw new Error('it is larger than 1 MiB');
+    const bytes = readFileSync(file);
+    const text = textOf(bytes);
+    if (text !== undefined) return text;
+    throw new Error(`${lineWithoutText(bytes)} is not UTF-8: save it with that encoding`);
+  } catch (cause) {
+    throw cannotRead(`the configuration ${file}`, cause);
+  }
 }
 
 /** Names the first line that is not UTF-8, typically because of an accent in a legacy encoding. */
@@ -60,8 +63,4 @@ function lineWithoutText(bytes: Uint8Array): string {
   const lines = Buffer.from(bytes).toString('latin1').split('\n');
   const at = lines.findIndex((line) => textOf(Buffer.from(line, 'latin1')) === undefined);
   return at === -1 ? 'it' : `line ${at + 1}`;
-}
-
-function unreadable(file: string, why: string, cause?: unknown): MendlogError {
-  return new MendlogError('BAD_CONFIG', `cannot read the configuration ${file}: ${why}`, { cause });
 }

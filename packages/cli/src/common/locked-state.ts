@@ -7,7 +7,7 @@ import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'no
 import { dirname, join, parse } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { flushNames, tryLockFile, writeDurably } from '@mendlog/storage/files';
-import { whyUnreadable } from './file-errors.ts';
+import { cannotRead } from './file-errors.ts';
 import { outputFailure } from './signals.ts';
 
 interface StateOptions {
@@ -46,7 +46,7 @@ export class LockedState<State extends object, Update = never> implements Dispos
       text = readFileSync(this.path, 'utf8');
     } catch (cause) {
       if (codeOf(cause) === 'ENOENT') return undefined;
-      throw new MendlogError('BAD_CONFIG', `cannot read ${this.path}: ${whyUnreadable(cause)}`, { cause });
+      throw cannotRead(this.path, cause);
     }
     const [json = '', checksum, ...appended] = text.trim().split(/\r?\n/);
     if (checksum !== hash('sha256', json)) throw this.#corrupt();

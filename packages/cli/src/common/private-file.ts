@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
-import { whyUnreadable } from './file-errors.ts';
+import { cannotRead } from './file-errors.ts';
 
 /** Returns a file's trimmed text, or an empty string if it does not exist. Throws BAD_CONFIG if it is unreadable. */
 export function readPrivateFile(file: string): string {
@@ -10,7 +10,7 @@ export function readPrivateFile(file: string): string {
     return readFileSync(file, 'utf8').trim();
   } catch (cause) {
     if (codeOf(cause) === 'ENOENT') return '';
-    throw new MendlogError('BAD_CONFIG', `cannot read ${file}: ${whyUnreadable(cause)}`, { cause });
+    throw cannotRead(file, cause);
   }
 }
 

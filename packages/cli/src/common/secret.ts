@@ -1,8 +1,8 @@
 /** Reads the cluster secret from a file or the environment. Without one, the development key is used. */
 import { readFileSync } from 'node:fs';
-import { type DecodedSecret, MendlogError } from '@mendlog/core';
+import type { DecodedSecret } from '@mendlog/core';
 import { clusterSecrets } from '@mendlog/node/config';
-import { whyUnreadable } from './file-errors.ts';
+import { cannotRead, ifAvailable } from './file-errors.ts';
 
 const VARIABLE = 'MENDLOG_CLUSTER_SECRET';
 /** Node.js decodes every invalid UTF-8 byte in an environment variable to this character. */
@@ -20,13 +20,7 @@ export function readSecret(
   try {
     return readFileSync(secretFile);
   } catch (cause) {
-    throw new MendlogError(
-      'BAD_CONFIG',
-      `cannot read the secret file ${secretFile}: ${whyUnreadable(cause)}`,
-      {
-        cause,
-      },
-    );
+    throw cannotRead(`the secret file ${secretFile}`, cause);
   }
 }
 
@@ -65,14 +59,12 @@ function secretOfEnvironment(variable: string): string | Uint8Array | undefined 
 
 /** Returns a variable's raw bytes at process start, or undefined if /proc does not have them. */
 function bytesOfVariable(name: string): Uint8Array | undefined {
-  try {
-    // Entries end with NUL. Prepend one so that the first entry matches like the rest.
-    const environment = Buffer.concat([Buffer.of(0), readFileSync('/proc/self/environ')]);
-    const begin = `\0${name}=`;
-    const at = environment.indexOf(begin);
-    if (at === -1) return undefined;
-    return environment.subarray(at + begin.length, environment.indexOf(0, at + begin.length));
-  } catch {
-    return undefined;
-  }
+  const entries = ifAvailable(() => readFileSync('/proc/self/environ'));
+  if (entries === undefined) return undefined;
+  // Entries end with NUL. Prepend one so that the first entry matches like the rest.
+  const environment = Buffer.concat([Buffer.of(0), entries]);
+  const begin = `\0${name}=`;
+  const at = environment.indexOf(begin);
+  if (at === -1) return undefined;
+  return environment.subarray(at + begin.length, environment.indexOf(0, at + begin.length));
 }

@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
 import { expandPath } from '../common/expand-path.ts';
-import { whyUnreadable } from '../common/file-errors.ts';
+import { ifAvailable, whyUnreadable } from '../common/file-errors.ts';
 import type { Lines } from '../local-cluster/write-tracker.ts';
 
 /** An input file and its lines. Its partition is named after the file, sanitised and made unique among the inputs. */
@@ -59,7 +59,7 @@ export async function findInputs(systemFolders: readonly string[] = SYSTEM_FOLDE
 /** Returns the readable, non-empty log files within the size limit, largest first. */
 async function logFilesIn(folder: string): Promise<string[]> {
   const sizes = new Map<string, number>();
-  for (const name of namesIn(folder)) {
+  for (const name of ifAvailable(() => readdirSync(folder)) ?? []) {
     const path = join(folder, name);
     if (!/\.log$|^syslog$|^messages$/.test(name)) continue;
     try {
@@ -71,14 +71,6 @@ async function logFilesIn(folder: string): Promise<string[]> {
     }
   }
   return [...sizes].sort(([, a], [, b]) => b - a).map(([path]) => path);
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }
 
 /** Reads the lines of a file. Throws BAD_REQUEST if it is unreadable, or if a line exceeds the record size limit. */
@@ -112,9 +104,7 @@ async function readInput(path: string): Promise<Uint8Array> {
 function splitLines(bytes: Uint8Array): Uint8Array[] {
   const lines: Uint8Array[] = [];
   let start = 0;
-  for (;;) {
-    const end = bytes.indexOf(LF, start);
-    if (end === -1) break;
+  for (let end = bytes.indexOf(LF); end !== -1; end = bytes.indexOf(LF, start)) {
     lines.push(bytes.subarray(start, end));
     start = end + 1;
   }

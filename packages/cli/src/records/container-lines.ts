@@ -1,4 +1,5 @@
 /** The envelopes that CRI, Docker and Compose put around each line that a container prints. */
+import { jsonIn } from '@mendlog/core';
 
 export interface ContainerLine {
   /** The stream or container. Only lines of one source are joined. */
@@ -89,12 +90,9 @@ function unwrapDocker(line: Buffer, text: string): ContainerLine | undefined {
     /","stream":"(stdout|stderr)",(?:"attrs":\{[^{}]*\},)?"time":"([^"]*)"\}$/.exec(text) ?? [];
   if (end < 0 || source === undefined) return undefined;
   const body = line.subarray(DOCKER_HEAD.length, end);
-  try {
-    const printed: string = JSON.parse(`"${body}"`);
-    const isPartial = !printed.endsWith('\n');
-    const parts = [line.subarray(0, DOCKER_HEAD.length), body, line.subarray(end)] as const;
-    return { source, time, text: printed.replace(/\r?\n$/, ''), isPartial, parts, separator: NOTHING };
-  } catch {
-    return undefined;
-  }
+  const printed = jsonIn(`"${body}"`);
+  if (typeof printed !== 'string') return undefined;
+  const isPartial = !printed.endsWith('\n');
+  const parts = [line.subarray(0, DOCKER_HEAD.length), body, line.subarray(end)] as const;
+  return { source, time, text: printed.replace(/\r?\n$/, ''), isPartial, parts, separator: NOTHING };
 }

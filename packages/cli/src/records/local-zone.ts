@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { timeZoneNamed } from '@mendlog/query';
+import { ifAvailable } from '../common/file-errors.ts';
 
 const SYSTEM_FILE = '/etc/localtime';
 /** Matches a POSIX rule without daylight saving time, such as JST-9. Its offset counts westwards. */
@@ -25,13 +26,11 @@ export function localZone(tz: string | undefined = process.env.TZ): string | und
 function inFile(path: string): string | undefined {
   // A container without a zone is in UTC.
   if (path === SYSTEM_FILE && !existsSync(path)) return 'UTC';
-  try {
+  return ifAvailable(() => {
     const [, name] = /\/zoneinfo[^/]*\/(.+)/.exec(realpathSync(path)) ?? [];
     // A zone file ends with its current POSIX rule.
     return (name && named(name)) ?? fixed(readFileSync(path, 'latin1').split('\n').at(-2) ?? '');
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 function fixed(rule: string): string | undefined {
@@ -43,10 +42,8 @@ function fixed(rule: string): string | undefined {
 
 function named(name: string): string | undefined {
   if (ABBREVIATION.test(name)) return undefined;
-  try {
+  return ifAvailable(() => {
     const format = new Intl.DateTimeFormat('en', { timeZone: name.replace(/^(?:posix|right)\//, '') });
     return timeZoneNamed(format.resolvedOptions().timeZone).name;
-  } catch {
-    return undefined;
-  }
+  });
 }

@@ -1,5 +1,6 @@
 /** Formats stored values for display. */
 import { isUtf8 } from 'node:buffer';
+import { jsonIn } from '@mendlog/core';
 import { safeJson, safeText } from '../terminal/terminal-text.ts';
 import { lineIn } from './field-envelope.ts';
 
@@ -10,14 +11,11 @@ export type ShownValue =
 export function shownValue(bytes: Uint8Array): ShownValue {
   if (!isUtf8(bytes)) return { base64: Buffer.from(bytes).toString('base64') };
   const stored = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
-  try {
-    const value: unknown = JSON.parse(stored);
-    // Keep the source text: parsing could round large numbers. JSON has raw newlines only between tokens.
-    const json = safeJson(stored.trim().replace(/[\n\r\t]/g, ' '));
-    return { json, text: typeof value === 'string' ? value : undefined };
-  } catch {
-    return { json: safeJson(JSON.stringify(stored)), text: stored };
-  }
+  const value = jsonIn(stored);
+  if (value === undefined) return { json: safeJson(JSON.stringify(stored)), text: stored };
+  // Keep the source text: parsing could round large numbers. JSON has raw newlines only between tokens.
+  const json = safeJson(stored.trim().replace(/[\n\r\t]/g, ' '));
+  return { json, text: typeof value === 'string' ? value : undefined };
 }
 
 /** Formats a value for a terminal. */

@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { parseListen } from '@mendlog/node/config';
 import { readConfig } from '../common/config.ts';
+import { ifAvailable } from '../common/file-errors.ts';
 
 interface ServerFlags {
   readonly listen?: string | undefined;
@@ -53,11 +54,7 @@ export async function runProbe(options: ProbeOptions, signal: AbortSignal): Prom
 
 /** In a container, this is the server, or an init program that has the server's command among its arguments. */
 function commandOfFirstProcess(): string[] {
-  try {
-    return readFileSync('/proc/1/cmdline', 'utf8').split('\0');
-  } catch {
-    return [];
-  }
+  return ifAvailable(() => readFileSync('/proc/1/cmdline', 'utf8').split('\0')) ?? [];
 }
 
 /** Returns the flags of `mendlog serve` or `mendlog gateway` in a command line that decide where it listens. */

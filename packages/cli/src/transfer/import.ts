@@ -2,10 +2,9 @@
 import { once } from 'node:events';
 import { createReadStream, statSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
-import { MendlogError } from '@mendlog/core';
 import { importArchive, importIntoCluster, savedReceipts } from '@mendlog/transfer';
 import { type ImportOptions, type ImportResult, importPartition } from '@mendlog/transfer/offline';
-import { whyUnreadable } from '../common/file-errors.ts';
+import { cannotRead } from '../common/file-errors.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.ts';
 import { counted } from '../terminal/format-numbers.ts';
@@ -78,8 +77,6 @@ async function opened(path: string): Promise<Readable> {
     await once(stream, 'readable');
     return stream;
   } catch (cause) {
-    throw new MendlogError('BAD_CONFIG', `cannot read the export ${path}: ${whyUnreadable(cause)}`, {
-      cause,
-    });
+    throw cannotRead(`the export ${path}`, cause);
   }
 }

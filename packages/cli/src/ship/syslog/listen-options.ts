@@ -5,7 +5,7 @@ import { createSecureContext, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
 import { asClientIssuers } from '@mendlog/node/config';
 import { expandPath } from '../../common/expand-path.ts';
-import { whyUnreadable } from '../../common/file-errors.ts';
+import { cannotRead } from '../../common/file-errors.ts';
 
 export interface SyslogOptions {
   readonly syslog?: readonly string[];
@@ -83,6 +83,6 @@ function readPem(path: string): string {
     if (!text) throw new Error('it is not in PEM format');
     return text;
   } catch (cause) {
-    throw new MendlogError('BAD_CONFIG', `cannot read ${path}: ${whyUnreadable(cause)}`, { cause });
+    throw cannotRead(path, cause);
   }
 }

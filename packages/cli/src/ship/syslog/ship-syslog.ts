@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '@mendlog/node/config';
+import { ifAvailable } from '../../common/file-errors.ts';
 import { untilStopped } from '../../common/signals.ts';
 import { counted } from '../../terminal/format-numbers.ts';
 import { warn } from '../../terminal/standard-error.ts';
@@ -123,12 +124,4 @@ function kernelDropCounter(): () => number {
     );
     return drops;
   };
-}
-
-function ifAvailable<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

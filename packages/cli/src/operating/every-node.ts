@@ -20,7 +20,7 @@ export async function onEveryNode<Body extends object>(
   call: RestCall,
 ): Promise<{ responses: Body[]; unreachable: readonly string[] }> {
   const alive = health.nodes.filter(({ status }) => status !== 'DOWN');
-  const down = downIn(health);
+  const down = health.nodes.flatMap(({ id, status }) => (status === 'DOWN' ? id : []));
   // The cheapest request that shows whether the URL responds for all nodes, or only for itself.
   const covered = await restCall<Gathered & { nodes: unknown[] }>(`${url}/api/merkle/health`, {
     signal: call.signal,
@@ -42,10 +42,6 @@ export async function onEveryNode<Body extends object>(
   if (responses.length === 0)
     throw new MendlogError('UNREACHABLE', `no response from any of ${urls.join(', ')}`);
   return { responses, unreachable: [...down, ...alive.flatMap(({ id }, i) => (results[i] ? [] : id))] };
-}
-
-function downIn({ nodes }: RunningCluster['health']): string[] {
-  return nodes.flatMap(({ id, status }) => (status === 'DOWN' ? id : []));
 }
 
 /** Warns on stderr that the results are incomplete. */

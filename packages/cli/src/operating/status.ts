@@ -1,6 +1,6 @@
 /** `mendlog status`: shows the health of the cluster and the problems of each node. */
 
-import { messageOf } from '@mendlog/core';
+import { cursorPages, messageOf } from '@mendlog/core';
 import type { Disks, Health } from '@mendlog/node';
 import { TRY_AGAIN } from '../common/exit-status.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
@@ -31,8 +31,7 @@ export async function runStatus(
       );
     const isSecured = url.startsWith('https:');
     const nodes = health.nodes.map((node) => ({ ...node, url: shownUrl(node.url, isSecured) }));
-    const problem = (node: NodeHealth): string =>
-      [...problems(node), ...repairProblems(node, nodes)].join('; ');
+    const problem = (node: NodeHealth): string => problems(node, nodes).join('; ');
     const kernel = (node: NodeHealth) => node.kernel;
     // Scripts rely on the order of the columns. On a terminal, the longest one is last.
     const lastColumns = process.stdout.isTTY ? { kernel, problem } : { problem, kernel };
@@ -103,71 +102,42 @@ const LINK_PROBLEMS = {
 };
 
 /** Describes a node's problems. The phrases are part of the piped output, which stays the same across releases. */
-function problems({
-  withoutVote,
-  clockAheadMs = 0,
-  disk,
-  flushes,
-  threadPool,
-  links = [],
-  steppedAside,
-  isSilent,
-  refusal,
-  isOpen,
-  corruptRecords,
-  heldBack,
-  heldByKeys,
-  failingTasks = [],
-  isIndexCorrupt,
-  unappliedZone,
-  isApplyingZones,
-  awaitedPeers,
-}: NodeHealth): string[] {
+function problems(node: NodeHealth, nodes: readonly NodeHealth[]): string[] {
+  const { withoutVote, clockAheadMs = 0, disk, flushes, threadPool, links = [], failingTasks = [] } = node;
+  const { steppedAside, corruptRecords, unappliedZone, awaitedPeers, pausedJobs } = node;
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
-  return [
-    ...(refusal === undefined ? [] : [refusal]),
-    ...(isSilent ? ['does not answer in time'] : []),
-    ...(disk === undefined ? [] : [`its disk refuses writes: ${disk}`]),
-    ...(flushes === undefined ? [] : [`its disk is ${flushes}`]),
-    ...(threadPool === undefined
-      ? []
-      : [`its thread pool is full${threadPool === 'stalled' ? ', and writes wait' : ''}`]),
-    ...links.flatMap(({ to, state }) => (state === 'up' ? [] : `${LINK_PROBLEMS[state]} ${to}`)),
-    ...(awaitedPeers === undefined ? [] : [`waits for connections with ${awaitedPeers.join(', ')}`]),
-    ...(steppedAside === undefined ? [] : [`does not coordinate: ${steppedAside}`]),
-    ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),
-    ...failingTasks.map(({ task, error }) => `its task ${task} keeps failing: ${error.replace(/\s+/g, ' ')}`),
-    ...(isIndexCorrupt ? ['its index is corrupt: restart it'] : []),
-    ...(corruptRecords === undefined ? [] : [`${counted(corruptRecords, 'corrupt record')} to repair`]),
-    ...(heldBack?.first ?? []).map(
-      ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
-    ),
-    ...(heldByKeys?.first ?? []).map((partition) => `retention of ${partition} is held back by a live key`),
-    ...(isApplyingZones ? ['holds writes until the zones are in effect'] : []),
-    ...(unappliedZone === undefined
-      ? []
-      : [`its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`]),
-    ...(isOpen ? ['asks nobody for a token'] : []),
-    ...(withoutVote === undefined || withoutVote.isFounding
-      ? []
-      : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
-  ];
-}
-
-function repairProblems(
-  { withoutVote, isRepairPaused, pausedJobs }: NodeHealth,
-  nodes: readonly NodeHealth[],
-): string[] {
   const awaited = (withoutVote?.waitsFor ?? []).map((nodeId) =>
     nodes.some(({ id, status }) => id === nodeId && status === 'DOWN') ? `${nodeId} (down)` : nodeId,
   );
-  const work = withoutVote?.isFounding ? 'new cluster' : 'recovery';
+  const isFounding = withoutVote?.isFounding;
   return [
-    ...(awaited.length > 0 ? [`its ${work} waits for ${awaited.join(', ')}`] : []),
-    ...(withoutVote?.isFounding ? ['start all peers, or remove from peers any that is gone for good'] : []),
-    ...(isRepairPaused ? ['repair is paused'] : []),
-    ...(pausedJobs === undefined ? [] : [`${counted(pausedJobs.count, 'repair job')} paused`]),
-  ];
+    node.refusal,
+    node.isSilent && 'does not answer in time',
+    disk !== undefined && `its disk refuses writes: ${disk}`,
+    flushes !== undefined && `its disk is ${flushes}`,
+    threadPool !== undefined &&
+      `its thread pool is full${threadPool === 'stalled' ? ', and writes wait' : ''}`,
+    ...links.map(({ to, state }) => state !== 'up' && `${LINK_PROBLEMS[state]} ${to}`),
+    awaitedPeers !== undefined && `waits for connections with ${awaitedPeers.join(', ')}`,
+    steppedAside !== undefined && `does not coordinate: ${steppedAside}`,
+    clockAheadMs !== 0 && `its clock is ${clock}`,
+    ...failingTasks.map(({ task, error }) => `its task ${task} keeps failing: ${error.replace(/\s+/g, ' ')}`),
+    node.isIndexCorrupt && 'its index is corrupt: restart it',
+    corruptRecords !== undefined && `${counted(corruptRecords, 'corrupt record')} to repair`,
+    ...(node.heldBack?.first ?? []).map(
+      ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
+    ),
+    ...(node.heldByKeys?.first ?? []).map((name) => `retention of ${name} is held back by a live key`),
+    node.isApplyingZones && 'holds writes until the zones are in effect',
+    unappliedZone !== undefined &&
+      `its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`,
+    node.isOpen && 'asks nobody for a token',
+    withoutVote && !isFounding && `catches up with ${counted(withoutVote.partitions, 'partition')}`,
+    awaited.length > 0 && `its ${isFounding ? 'new cluster' : 'recovery'} waits for ${awaited.join(', ')}`,
+    isFounding && 'start all peers, or remove from peers any that is gone for good',
+    node.isRepairPaused && 'repair is paused',
+    pausedJobs !== undefined && `${counted(pausedJobs.count, 'repair job')} paused`,
+  ].filter((problem) => typeof problem === 'string');
 }
 
 const NODE_COLUMNS: Columns<Disks['nodes'][number]> = {
@@ -191,22 +161,14 @@ async function printDisks(
   }: ClusterOptions & { readonly partitionsMax?: number },
   signal: AbortSignal,
 ): Promise<void> {
-  const pageAfter = (cursor: string): Promise<Disks> =>
-    restCall(`${url}/api/disks?limit=1000&cursor=${cursor}`, { signal });
-  let page = await pageAfter('');
-  const { nodes, partitions } = page;
-  while (page.next !== undefined) {
-    page = await pageAfter(page.next);
-    partitions.push(...page.partitions);
-  }
-  printRows(nodes, NODE_COLUMNS, options);
+  const pageAfter = (cursor = '') =>
+    restCall<Disks>(`${url}/api/disks?limit=1000&cursor=${cursor}`, { signal });
+  const pages = await Array.fromAsync(cursorPages(pageAfter));
+  printRows(pages[0]?.nodes ?? [], NODE_COLUMNS, options);
+  const partitions = pages.flatMap((page) => page.partitions).sort((a, b) => b.storedBytes - a.storedBytes);
   if (partitions.length === 0) return;
   if (options.json !== true) process.stdout.write('\n');
-  printRows(
-    partitions.sort((a, b) => b.storedBytes - a.storedBytes).slice(0, partitionsMax),
-    PARTITION_COLUMNS,
-    options,
-  );
+  printRows(partitions.slice(0, partitionsMax), PARTITION_COLUMNS, options);
   if (partitions.length > partitionsMax)
     process.stdout.write(`and ${partitions.length - partitionsMax} more: see mendlog status --disk\n`);
 }

@@ -20,11 +20,8 @@ export interface GatewayCommandOptions {
 }
 
 export async function runGateway(options: GatewayCommandOptions, signal: AbortSignal): Promise<void> {
-  const { listen, peer, secretFile, previousSecretFile } = options;
-  const config = readConfig(
-    { listen, peers: peer && peersFromText(peer.join(), '--peer'), secretFile, previousSecretFile },
-    options.config,
-  );
+  const { peer, config: file, stopWithStdin = false, ...settings } = options;
+  const config = readConfig({ ...settings, peers: peer && peersFromText(peer.join(), '--peer') }, file);
   const gatewayOptions = gatewayOptionsOf(config);
   letHeapGrow();
   using _exit = promptExit();
@@ -34,9 +31,9 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
     previousSecret: readPreviousSecret(config.previousSecretFile),
     log: processLog('gateway', signal),
     // Process managers also open an IPC channel, but would never respond on it.
-    supervisor: options.stopWithStdin ? parentSupervisor() : undefined,
+    supervisor: stopWithStdin ? parentSupervisor() : undefined,
   });
   const urls = gateway.urls.map((url) => shownUrl(url, gatewayOptions.tls !== undefined));
   process.stdout.write(`gateway listens on ${urls.join(', ')}\n`);
-  await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
+  await untilStopped(signal, { withStdin: stopWithStdin });
 }

@@ -22,21 +22,9 @@ export interface ServeOptions extends Omit<GatewayCommandOptions, 'listen'> {
 }
 
 export async function runServe(options: ServeOptions, signal: AbortSignal): Promise<void> {
-  const { id, data, listen, advertise, zone, join, peer, secretFile, previousSecretFile } = options;
-  const config = readConfig(
-    {
-      id,
-      dataDir: data,
-      listen,
-      advertise,
-      zone,
-      join,
-      peers: peer && peersFromText(peer.join(), '--peer'),
-      secretFile,
-      previousSecretFile,
-    },
-    options.config,
-  );
+  const { data: dataDir, peer, config: file, recover, stopWithStdin = false, ...settings } = options;
+  const peers = peer && peersFromText(peer.join(), '--peer');
+  const config = readConfig({ ...settings, dataDir, peers }, file);
   const nodeOptions = nodeOptionsOf(config);
   letHeapGrow();
   if (signal.aborted) return;
@@ -48,12 +36,12 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   using _exit = promptExit();
   await using node = await createNode({
     ...nodeOptions,
-    recover: options.recover,
+    recover,
     secret: readSecret(config.secretFile),
     previousSecret: readPreviousSecret(config.previousSecretFile),
     log: processLog(nodeOptions.id, signal),
   });
   mayBeWaiting = false;
   process.stdout.write(`${node.id} listens on ${shownUrl(node.url, nodeOptions.tls !== undefined)}\n`);
-  await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
+  await untilStopped(signal, { withStdin: stopWithStdin });
 }

@@ -77,14 +77,10 @@ export class BatchWriter implements AsyncDisposable {
     const { field } = this.#options;
     const groups = field === undefined ? [values] : groupsOf(values, field);
     // Giving up on a later group would make the next start repeat the earlier ones.
-    for (const [i, group] of groups.entries())
-      if (
-        !(await this.#writeGroup(
-          { partition, values: group, lines: i === 0 ? values : [] },
-          () => i === 0 && mayGiveUp(),
-        ))
-      )
-        return false;
+    for (const [i, part] of groups.entries()) {
+      const group = { partition, values: part, lines: i === 0 ? values : [] };
+      if (!(await this.#writeGroup(group, () => i === 0 && mayGiveUp()))) return false;
+    }
     return true;
   }
 

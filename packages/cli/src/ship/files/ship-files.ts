@@ -70,14 +70,17 @@ export async function shipFiles(
   // The first batch is empty, so that a wrong address or token is reported before there is a line to send.
   const nothing: BatchPart = { partition: options.partition, values: [], ends: new Map() };
   for (let batch = [nothing]; ;) {
-    const write = new PendingWrite(
+    const settled = new AbortController();
+    const writes = Promise.allSettled(
       batch.map(({ values, partition }) => writer.write(values, () => signal.aborted, partition)),
-    );
+    ).finally(() => settled.abort());
     await nextIteration();
     const next = await reader.read(tracker.generations);
     const isLast = options.once && next.length === 0 && tracker.isCaughtUp;
-    while (!(await write.settlesWithin(SCAN_MS))) if (!isLast) await scanIfDue();
-    const outcomes = await write.outcomes;
+    // Promise.race() would leak a handler for every wait, and an outage can take days.
+    const isStillPending = () => delay(SCAN_MS, true, { signal: settled.signal }).catch(() => false);
+    while (await isStillPending()) if (!isLast) await scanIfDue();
+    const outcomes = await writes;
     const isStored = outcomes.map((outcome) => outcome.status === 'fulfilled' && outcome.value);
     checkpoints.acknowledge(batch.filter((_, i) => isStored[i]));
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
@@ -102,21 +105,4 @@ export async function shipFiles(
     );
   const isIncomplete = signal.aborted || tracker.isIncomplete;
   return { isClean: writer.inDoubt === 0 && !(options.once && isIncomplete), possibleLosses };
-}
-
-/**
- * The writes of one batch, which can be awaited repeatedly with a timeout. Promise.race() would leak a handler for
- * every wait, and an outage can take days.
- */
-class PendingWrite {
-  readonly outcomes: Promise<PromiseSettledResult<boolean>[]>;
-  readonly #settled = new AbortController();
-
-  constructor(parts: readonly Promise<boolean>[]) {
-    this.outcomes = Promise.allSettled(parts).finally(() => this.#settled.abort());
-  }
-
-  settlesWithin(ms: number): Promise<boolean> {
-    return delay(ms, false, { signal: this.#settled.signal }).catch(() => true);
-  }
 }

@@ -1,7 +1,7 @@
 /** `npm run bench -- [SUITE] [FLAGS]`: chooses a suite, reads its flags and runs it. */
 import { availableParallelism } from 'node:os';
 import { messageOf } from '@mendlog/core';
-import { DEFAULT_SUITE, SUITES, suitesHelp } from './catalog.ts';
+import { DEFAULT_SUITE, loadSuite, SUITES, suitesHelp } from './catalog.ts';
 import { Run } from './harness/run.ts';
 
 const SIGNAL_NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
@@ -31,17 +31,12 @@ async function main(args: string[]): Promise<void> {
   const wantsHelp = args.includes('--help') || args.includes('-h');
   if (named === undefined && wantsHelp) return console.log(suitesHelp());
   const name = named ?? (args.some((arg) => API_FLAG.test(arg)) ? 'api' : DEFAULT_SUITE);
-  const entry = SUITES.get(name);
-  if (entry === undefined)
-    throw new Error(`there is no suite "${name}": use one of ${[...SUITES.keys()].join(', ')}`);
-  const { default: suite } = await entry.load();
-  if (wantsHelp) return console.log(`npm run bench -- ${name} [FLAGS]\n\n${entry.summary}\n\n${suite.help}`);
+  const [suite, summary] = [await loadSuite(name), SUITES.get(name)];
+  if (wantsHelp) return console.log(`npm run bench -- ${name} [FLAGS]\n\n${summary}\n\n${suite.help}`);
 
   const { isSmoke, measure } = suite.parse(name, args);
   const machine = `Node.js ${process.versions.node}, ${availableParallelism()} cores`;
-  console.log(
-    `${name}: ${entry.summary}\n${machine}${isSmoke ? '. Smoke run: the figures mean nothing.' : ''}`,
-  );
+  console.log(`${name}: ${summary}\n${machine}${isSmoke ? '. Smoke run: the figures mean nothing.' : ''}`);
   await using run = new Run(stopping, isSmoke);
   await Promise.race([measure(run), run.aborted]);
 }

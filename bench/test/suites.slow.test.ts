@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { type Ending, startCommand } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test, vi } from 'vitest';
+import { SUITES } from '../src/catalog.ts';
 import { summaryTable } from '../src/comparison/tables.ts';
 import { PauseWatch } from '../src/failover/pause-watch.ts';
 import { spreadOf } from '../src/harness/statistics.ts';
@@ -140,6 +141,12 @@ describe.concurrent('bench', () => {
     expect(listed.sort()).toEqual(
       [...Object.keys(ROWS), ...PARTS_OF_OVERVIEW, ...NEEDS_OTHER_SYSTEMS].sort(),
     );
+  });
+
+  test('bench: the catalog lists exactly the files in suites/', () => {
+    const names = [...SUITES.keys()];
+    const files = readdirSync(resolve(import.meta.dirname, '../src/suites'));
+    expect(names.map((name) => `${name}.ts`).sort()).toEqual(files.sort());
   });
 
   test.each([

@@ -15,7 +15,6 @@ export interface Workload {
   queries(n: number, sample: string): Record<string, LogQuery>;
 }
 
-const COUNT = 'stats count() n';
 const ACCESS_LINE =
   /^(\S+) \S+ \S+ \[(.{11}):(.*?)\] "(\S+) ([^ ?]*)\??(\S*) (\S+)" (\d+) (\S+)(?: "(.*)" "(.*)")?/;
 
@@ -23,16 +22,16 @@ function piped(query: string, logsQl = query): LogQuery {
   return { query, logsQl };
 }
 
-function counted(name: string, q: string, filter = q): Record<string, LogQuery> {
-  return { [name]: piped(`${q} | ${COUNT}`, `${filter} | ${COUNT}`) };
+function counted(filter: string, logsQl = filter): LogQuery {
+  return piped(`${filter} | stats count() n`, `${logsQl} | stats count() n`);
 }
 
-function listed(name: string, q: string, filter = q): Record<string, LogQuery> {
-  return { [name]: piped(`${q} | limit 100`, `${filter} | sort by (_time desc) limit 100`) };
+function countedBy(groups: string, filter = '*', logsQl = filter): LogQuery {
+  return piped(`${filter} | stats by (${groups}) count() n`, `${logsQl} | stats by (${groups}) count() n`);
 }
 
-function grouped(by: string): Record<string, LogQuery> {
-  return { [`by ${by}`]: piped(`* | stats by (${by}) count() n`) };
+function newest(filter: string): LogQuery {
+  return piped(`${filter} | limit 100`, `${filter} | sort by (_time desc) limit 100`);
 }
 
 function top(field: string, n: number): LogQuery {
@@ -51,32 +50,27 @@ function oneOf<Value>(n: number, ...values: Value[]): Value {
 const app: Workload = {
   fields: '_msg_field=msg&_time_field=time&_stream_fields=hostname',
   queries(n, sample) {
-    const [phrase, part] = [
-      oneOf(n, '"cache miss"', '"cache hit"', '"query done"'),
-      oneOf(n, 'TIMED', 'IMEDO', 'MEDOU'),
-    ];
+    const phrase = oneOf(n, '"cache miss"', '"cache hit"', '"query done"');
+    const part = oneOf(n, 'TIMED', 'IMEDO', 'MEDOU');
     const word = oneOf(n, 'failed', 'miss', 'completed');
     return {
-      ...listed('one request id', `reqId:"${JSON.parse(sample).reqId}"`),
-      histogram: piped(`* | stats by (_time:${10 + n}m) count() n`),
-      ...counted('level', `level:>=${50 - n}`),
-      ...counted('status', `res.statusCode:${oneOf(n, 502, 404, 304)}`),
-      ...counted('one user', `userId:${4711 + n}`),
-      ...counted('range', `responseTime:>${390 - n}`),
-      ...grouped('res.statusCode'),
-      ...counted('phrase', `msg:${phrase}`, phrase),
-      ...counted('substring', `err.message:*${part}*`, `err.message:~"${part}"`),
-      ...listed('newest 100', `level:<${60 + n}`),
-      word: piped(`${word} | ${COUNT}`),
-      negation: piped(`res.statusCode:* NOT res.statusCode:${oneOf(n, 200, 201, 304)} | ${COUNT}`),
-      'regular expression': piped(
-        `req.url:/(cart|items).${n + 1}[0-9]+$/ | ${COUNT}`,
-        `req.url:~"(cart|items).${n + 1}[0-9]+$" | ${COUNT}`,
+      'one request id': newest(`reqId:"${JSON.parse(sample).reqId}"`),
+      histogram: countedBy(`_time:${10 + n}m`),
+      level: counted(`level:>=${50 - n}`),
+      status: counted(`res.statusCode:${oneOf(n, 502, 404, 304)}`),
+      'one user': counted(`userId:${4711 + n}`),
+      range: counted(`responseTime:>${390 - n}`),
+      'by res.statusCode': countedBy('res.statusCode'),
+      phrase: counted(`msg:${phrase}`, phrase),
+      substring: counted(`err.message:*${part}*`, `err.message:~"${part}"`),
+      'newest 100': newest(`level:<${60 + n}`),
+      word: counted(word),
+      negation: counted(`res.statusCode:* NOT res.statusCode:${oneOf(n, 200, 201, 304)}`),
+      'regular expression': counted(
+        `req.url:/(cart|items).${n + 1}[0-9]+$/`,
+        `req.url:~"(cart|items).${n + 1}[0-9]+$"`,
       ),
-      'errors over time': piped(
-        `_level:>=error | stats by (_time:${n + 1}m) count() n`,
-        `level:>=50 | stats by (_time:${n + 1}m) count() n`,
-      ),
+      'errors over time': countedBy(`_time:${n + 1}m`, '_level:>=error', 'level:>=50'),
       quantile: quantile('responseTime', n),
       'average by host': piped(`responseTime:>${n} | stats by (hostname) avg(responseTime) n`),
       'top addresses': top('req.remoteAddress', n),
@@ -106,20 +100,17 @@ const mongo: Workload = {
   fields: '_msg_field=msg&_time_field=t.$date',
   toJson: (line) => JSON.stringify(withFewerNames(JSON.parse(line))),
   queries: (n) => ({
-    'one connection': piped(`ctx:="conn${1101 + 7 * n}" | ${COUNT}`),
-    histogram: piped(`* | stats by (_time:${1 + n}m) count() n`),
-    'warnings over time': piped(
-      `_level:warn | stats by (_time:${1 + n}m) count() n`,
-      `s:="W" | stats by (_time:${1 + n}m) count() n`,
-    ),
-    range: piped(`attr.durationMillis:>${100 + n} | ${COUNT}`),
-    component: piped(`c:="${oneOf(n, 'NETWORK', 'REPL', 'STORAGE')}" | ${COUNT}`),
-    word: piped(`attr.planSummary:${oneOf(n, 'COLLSCAN', 'IXSCAN', 'IDHACK')} | ${COUNT}`),
+    'one connection': counted(`ctx:="conn${1101 + 7 * n}"`),
+    histogram: countedBy(`_time:${1 + n}m`),
+    'warnings over time': countedBy(`_time:${1 + n}m`, '_level:warn', 's:="W"'),
+    range: counted(`attr.durationMillis:>${100 + n}`),
+    component: counted(`c:="${oneOf(n, 'NETWORK', 'REPL', 'STORAGE')}"`),
+    word: counted(`attr.planSummary:${oneOf(n, 'COLLSCAN', 'IXSCAN', 'IDHACK')}`),
     'top components': top('c', n),
     'average by namespace': piped(
       `attr.durationMillis:>${n} | stats by (attr.ns) avg(attr.durationMillis) n`,
     ),
-    'newest 100': piped(`id:>${n} | limit 100`, `id:>${n} | sort by (_time desc) limit 100`),
+    'newest 100': newest(`id:>${n}`),
   }),
 };
 
@@ -127,17 +118,14 @@ const mongo: Workload = {
 const events: Workload = {
   fields: '_msg_field=message&_time_field=time',
   queries: (n, sample) => ({
-    'one event': piped(`eventId:="${JSON.parse(sample).eventId}" | ${COUNT}`),
-    histogram: piped(`* | stats by (_time:${1 + n}m) count() n`),
-    'errors over time': piped(
-      `_level:error | stats by (_time:${1 + n}m) count() n`,
-      `level:="error" | stats by (_time:${1 + n}m) count() n`,
-    ),
-    range: piped(`request.volume.size:>${900 + n} | ${COUNT}`),
-    'nested value': piped(`response.bucket.state:="${oneOf(n, 'pending', 'failed')}" | ${COUNT}`),
+    'one event': counted(`eventId:="${JSON.parse(sample).eventId}"`),
+    histogram: countedBy(`_time:${1 + n}m`),
+    'errors over time': countedBy(`_time:${1 + n}m`, '_level:error', 'level:="error"'),
+    range: counted(`request.volume.size:>${900 + n}`),
+    'nested value': counted(`response.bucket.state:="${oneOf(n, 'pending', 'failed')}"`),
     'top actors': top('actor.name', n),
     'average by region': piped(`tookMs:>${n} | stats by (source.region) avg(tookMs) n`),
-    'newest 100': piped(`tookMs:>${n} | limit 100`, `tookMs:>${n} | sort by (_time desc) limit 100`),
+    'newest 100': newest(`tookMs:>${n}`),
   }),
 };
 
@@ -161,17 +149,14 @@ const access: Workload = {
     });
   },
   queries: (n, sample) => ({
-    'one client': piped(`client:="${sample.split(' ')[0]}" | ${COUNT}`),
-    histogram: piped(`* | stats by (_time:${24 + n}h) count() n`),
-    status: piped(`status:${oneOf(n, 404, 500, 304)} | ${COUNT}`),
-    range: piped(`bytes:>${100_000 + n} | ${COUNT}`),
-    'by status': piped('* | stats by (status) count() n'),
-    word: piped(`user_agent:${oneOf(n, 'Macintosh', 'Trident')} | ${COUNT}`),
-    'regular expression': piped(
-      `path:/[0-${n}].(png|css)$/ | ${COUNT}`,
-      `path:~"[0-${n}].(png|css)$" | ${COUNT}`,
-    ),
-    negation: piped(`NOT status:${oneOf(n, 200, 304)} | ${COUNT}`),
+    'one client': counted(`client:="${sample.split(' ')[0]}"`),
+    histogram: countedBy(`_time:${24 + n}h`),
+    status: counted(`status:${oneOf(n, 404, 500, 304)}`),
+    range: counted(`bytes:>${100_000 + n}`),
+    'by status': countedBy('status'),
+    word: counted(`user_agent:${oneOf(n, 'Macintosh', 'Trident')}`),
+    'regular expression': counted(`path:/[0-${n}].(png|css)$/`, `path:~"[0-${n}].(png|css)$"`),
+    negation: counted(`NOT status:${oneOf(n, 200, 304)}`),
     'top paths': top('path', n),
     'bytes by method': piped(`bytes:>${n} | stats by (method) sum(bytes) n`),
     'newest 100': piped(`bytes:>${n} | sort by (_time desc) | limit 100`),

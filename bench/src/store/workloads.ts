@@ -104,23 +104,22 @@ function writing(
   };
 }
 
-async function readAndTrim({ store, settle, cost, disk }: Trial, records: number): Promise<void> {
+async function readAndTrim(trial: Trial, records: number): Promise<void> {
+  const { store, cost } = trial;
   const pages = (read: (range: ReturnType<typeof rangeOfCounters>) => unknown) => () => {
     for (let from = 1; from <= records; from += 1000) read(rangeOfCounters({ from, to: from + 999 }));
   };
   await cost('read by id', READS, () => {
     for (let i = 0; i < READS; i++) store.read('p0', { counter: 1 + scattered(i, records) });
   });
-  await cost(
-    'scan',
-    records,
-    pages((range) => store.readRange('p0', range, LIMITS.messageBytesMax)),
-  );
-  await cost(
-    'list',
-    records,
-    pages((range) => store.list('p0', range)),
-  );
+  const scan = pages((range) => store.readRange('p0', range, LIMITS.messageBytesMax));
+  const list = pages((range) => store.list('p0', range));
+  await cost('scan', records, scan);
+  await cost('list', records, list);
+  await trim(trial, records);
+}
+
+async function trim({ store, settle, cost, disk }: Trial, records: number): Promise<void> {
   await cost('trim', 0.9 * records, () => store.trim('p0', Math.floor(0.9 * records)).then(settle));
   disk('disk after trimming 90%');
 }
@@ -152,30 +151,20 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
         Array.from({ length: 50 }, (_, i) => putKey(key(7919 * (50 * batch + i)))),
       ),
     );
-    return writing(
-      records,
-      { key: (i) => key(i < keys ? i : NOISE.readUInt32BE(i) % keys) },
-      async ({ store, cost }) => {
-        for (const [name, bytesMax] of [
-          ['get', LIMITS.messageBytesMax],
-          ['key state', 0],
-        ] as const)
-          await cost(name, 50_000, () => {
-            for (const group of wanted) store.keyHoldings([group], bytesMax);
-          });
-      },
-    );
+    const written = (i: number): string => key(i < keys ? i : NOISE.readUInt32BE(i) % keys);
+    return writing(records, { key: written }, async ({ store, cost }) => {
+      const lookUp = (bytesMax: number): void => {
+        for (const group of wanted) store.keyHoldings([group], bytesMax);
+      };
+      await cost('get', 50_000, () => lookUp(LIMITS.messageBytesMax));
+      await cost('key state', 50_000, () => lookUp(0));
+    });
   },
 
-  'trimmed keys': ({ records }) =>
-    writing(
-      records,
-      { key: (i) => `session-${NOISE.toString('hex', i % 1e7, (i % 1e7) + 16)}` },
-      async ({ store, cost, settle, disk }) => {
-        await cost('trim', 0.9 * records, () => store.trim('p0', Math.floor(0.9 * records)).then(settle));
-        disk('disk after trimming 90%');
-      },
-    ),
+  'trimmed keys'({ records }) {
+    const key = (i: number): string => `session-${NOISE.toString('hex', i % 1e7, (i % 1e7) + 16)}`;
+    return writing(records, { key }, (trial) => trim(trial, records));
+  },
 
   logs({ records, lines }) {
     const all = lines();

@@ -27,98 +27,55 @@ const upTo = (max: number): string => String(1 + Math.floor(Math.random() * max)
 const anyId = ({ records }: Site): string => upTo(records);
 const eventWrite = (): object => ({ partitionId: 'written', message: JSON.stringify(requestEvent()) });
 const restWrite = (): HttpRequest => ({ path: '/api/write', body: eventWrite() });
+const tenantRead = (): HttpRequest => ({ path: `/api/read/tenant-${upTo(TENANTS)}/${upTo(TENANT_RECORDS)}` });
+const anyRead = (site: Site) => ({ partitionId: 'log', id: anyId(site) });
+const trpcMutation = (): HttpRequest => ({ path: '/trpc/records.append', body: eventWrite() });
+const trpcQuery = (site: Site): HttpRequest => ({
+  path: `/trpc/records.read?input=${encodeURIComponent(JSON.stringify(anyRead(site)))}`,
+});
 
-export const ACCESS_PATHS: readonly AccessPath[] = [
-  ...atLevels(
-    'client append',
-    [1, 64, 1024],
-    byClient('written', (log) => log.append(VALUE)),
-  ),
-  ...atLevels(
-    'client put',
-    [64, 1024],
-    byClient('replaced', (keys, site) => keys.put(anyId(site), VALUE)),
-  ),
-  ...atLevels(
-    'client get',
-    [64, 1024],
-    byClient('keys', (keys, site) => keys.get(anyId(site)).then(expectFound)),
-  ),
-  ...atLevels(
-    'client read by id',
-    [64, 1024],
-    byClient('log', (log, site) => log.read(anyId(site)).then(expectFound)),
-  ),
-  ...atLevels('client read by id, large JSON log', [64], async (site, load) => {
-    const records = await site.fillLargeLog();
-    return await byClient('events', (log) => log.read(upTo(records)).then(expectFound))(site, load);
-  }),
-  ...atLevels(
-    'client scan',
-    [1],
-    passes((log) => log.scan()),
-  ),
-  ...atLevels(
-    'client tail, backlog',
-    [1],
-    passes((log) => log.tail({ from: 'start' })),
-  ),
-  ...atLevels('REST of an empty server', [256], emptyServer),
-  ...(['node', 'gateway'] as const).flatMap((at) => [
-    ...atLevels(`REST write, ${at}`, [256], byHttp(at, 'written', restWrite)),
-    ...atLevels(
-      `REST get, ${at}`,
-      [256],
-      byHttp(at, 'keys', (site) => ({ path: `/api/keys/keys/${anyId(site)}` })),
-    ),
-    ...atLevels(
+type Entry = readonly [name: string, inFlight: readonly number[], measure: Measure];
+
+const ENTRIES: readonly Entry[] = [
+  ['client append', [1, 64, 1024], byClient('written', (log) => log.append(VALUE))],
+  ['client put', [64, 1024], byClient('replaced', (keys, site) => keys.put(anyId(site), VALUE))],
+  ['client get', [64, 1024], byClient('keys', (keys, site) => keys.get(anyId(site)).then(expectFound))],
+  ['client read by id', [64, 1024], byClient('log', (log, site) => log.read(anyId(site)).then(expectFound))],
+  ['client read by id, large JSON log', [64], largeLogReads],
+  ['client scan', [1], passes((log) => log.scan())],
+  ['client tail, backlog', [1], passes((log) => log.tail({ from: 'start' }))],
+  ['REST of an empty server', [256], emptyServer],
+  ...(['node', 'gateway'] as const).flatMap((at): Entry[] => [
+    [`REST write, ${at}`, [256], byHttp(at, 'written', restWrite)],
+    [`REST get, ${at}`, [256], byHttp(at, 'keys', (site) => ({ path: `/api/keys/keys/${anyId(site)}` }))],
+    [
       `REST read by id, ${at}`,
       [256],
       byHttp(at, 'log', (site) => ({ path: `/api/read/log/${anyId(site)}` })),
-    ),
+    ],
   ]),
-  ...atLevels(
-    `REST read by id, gateway, ${TENANTS} partitions`,
-    [256],
-    byHttp('gateway', '', () => ({ path: `/api/read/tenant-${upTo(TENANTS)}/${upTo(TENANT_RECORDS)}` })),
-  ),
+  [`REST read by id, gateway, ${TENANTS} partitions`, [256], byHttp('gateway', '', tenantRead)],
   // The requests of tRPC's httpLink. The rows below use tRPC's own client, which is then the limit.
-  ...atLevels(
-    'tRPC mutation, gateway',
-    [256],
-    byHttp('gateway', '', () => ({ path: '/trpc/records.append', body: eventWrite() })),
-  ),
-  ...atLevels(
-    'tRPC query, gateway',
-    [256],
-    byHttp('gateway', '', (site) => {
-      const input = JSON.stringify({ partitionId: 'log', id: anyId(site) });
-      return { path: `/trpc/records.read?input=${encodeURIComponent(input)}` };
-    }),
-  ),
-  ...(['HTTP', 'WebSocket'] as const).flatMap((transport) => [
-    ...atLevels(
-      `tRPC write, ${transport}`,
+  ['tRPC mutation, gateway', [256], byHttp('gateway', '', trpcMutation)],
+  ['tRPC query, gateway', [256], byHttp('gateway', '', trpcQuery)],
+  ...(['HTTP', 'WebSocket'] as const).flatMap((over): Entry[] => [
+    [`tRPC write, ${over}`, [256], byTrpc(over, 'written', (api) => api.records.append.mutate(WRITE))],
+    [
+      `tRPC read by id, ${over}`,
       [256],
-      byTrpc(transport, 'written', ({ records }) => records.append.mutate(WRITE)),
-    ),
-    ...atLevels(
-      `tRPC read by id, ${transport}`,
-      [256],
-      byTrpc(transport, 'log', ({ records }, site) =>
-        records.read.query({ partitionId: 'log', id: anyId(site) }),
-      ),
-    ),
+      byTrpc(over, 'log', (api, site) => api.records.read.query(anyRead(site))),
+    ],
   ]),
-  ...atLevels(
-    '100 KB append',
-    [256],
-    byClient('large', (log) => log.append(LARGE_VALUE)),
-  ),
+  ['100 KB append', [256], byClient('large', (log) => log.append(LARGE_VALUE))],
 ];
 
-function atLevels(name: string, levels: readonly number[], measure: Measure): AccessPath[] {
-  return levels.map((outstanding) => ({ name, outstanding, measure }));
+export const ACCESS_PATHS: readonly AccessPath[] = ENTRIES.flatMap(([name, inFlight, measure]) =>
+  inFlight.map((outstanding) => ({ name, outstanding, measure })),
+);
+
+async function largeLogReads(site: Site, load: Load): Promise<Throughput> {
+  const records = await site.fillLargeLog();
+  return await byClient('events', (log) => log.read(upTo(records)).then(expectFound))(site, load);
 }
 
 function expectFound(record: unknown): void {
@@ -159,13 +116,9 @@ function byHttp(at: 'node' | 'gateway', partition: string, request: (site: Site)
 
 /** Baseline: a node:http server in a thread of its own that stores nothing. No REST row can be faster. */
 async function emptyServer(_: Site, { outstanding: connections, seconds }: Load): Promise<Throughput> {
-  const worker = new Worker(new URL('./empty-server.ts', import.meta.url));
-  try {
-    const [port] = await once(worker, 'message');
-    return await httpLoad(`http://127.0.0.1:${port}`, { request: restWrite, connections, seconds });
-  } finally {
-    await worker.terminate();
-  }
+  await using worker = new Worker(new URL('./empty-server.ts', import.meta.url));
+  const [port] = await once(worker, 'message');
+  return await httpLoad(`http://127.0.0.1:${port}`, { request: restWrite, connections, seconds });
 }
 
 function byTrpc(
@@ -181,8 +134,5 @@ function byTrpc(
 
 async function closedLoop(call: () => Promise<unknown>, { outstanding, seconds }: Load): Promise<Throughput> {
   const loop = new ClosedLoop(call, outstanding);
-  const startedMs = performance.now();
-  setTimeout(() => loop.stop(), seconds * 1000);
-  await loop.run();
-  return { perSecond: (loop.latencies.count * 1000) / (performance.now() - startedMs), failed: loop.failed };
+  return { perSecond: await loop.rateFor(seconds), failed: loop.failed };
 }

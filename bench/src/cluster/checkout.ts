@@ -12,8 +12,14 @@ export function importMendlog(checkout = THIS_CHECKOUT): Promise<Mendlog> {
   return import(pathToFileURL(resolve(checkout, PACKAGE_ENTRY)).href);
 }
 
-/** The checkouts to measure by their column headings: this one, and the one of `--beside` if any. */
-export function checkoutsWith(beside: string | undefined): Map<string, string> {
-  const checkouts = new Map([['this checkout', THIS_CHECKOUT]]);
-  return beside === undefined ? checkouts : checkouts.set('the other', beside);
+/** A checkout to measure, and the directory for the CPU profiles of its nodes. */
+export interface Build {
+  readonly checkout: string;
+  readonly profiles?: string | undefined;
+}
+
+/** The builds by their column headings: this one, which alone is profiled, and the one of `--beside` if any. */
+export function checkoutsWith(beside: string | undefined, profiles?: string): Map<string, Build> {
+  const builds = new Map<string, Build>([['this checkout', { checkout: THIS_CHECKOUT, profiles }]]);
+  return beside === undefined ? builds : builds.set('the other', { checkout: beside });
 }

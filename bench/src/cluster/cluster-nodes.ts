@@ -22,15 +22,10 @@ const CONNECT_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 30_000;
 
 export interface ClusterNodesOptions {
-  /** The parent of the nodes' data directories. */
-  readonly folder: string;
-  /** Whether to remove that directory at the end. */
-  readonly removesFolder?: boolean;
+  /** The parent of the nodes' data directories. Defaults to a temporary one, which is removed with them. */
+  readonly folder?: string | undefined;
   /** The directory to which each process writes a CPU profile on exit. */
   readonly profiles?: string | undefined;
-  /** Called if a process exits unexpectedly. */
-  readonly onLost: (why: Error) => void;
-  readonly signal: AbortSignal;
   /** The built checkout whose nodes to run. Defaults to this one. */
   readonly checkout?: string | undefined;
   /** Defaults to 3. */
@@ -39,7 +34,15 @@ export interface ClusterNodesOptions {
   readonly node?: Pick<NodeOptions, 'reconciliation' | 'retention'>;
 }
 
+/** What the nodes need of a `Run`. */
+interface Owner {
+  readonly stopping: AbortController;
+  folder(): string;
+}
+
 export class ClusterNodes implements AsyncDisposable {
+  readonly #stopping: AbortController;
+  readonly #folder: string;
   readonly #options: ClusterNodesOptions;
   readonly #urlOf: Record<string, string> = {};
   /** The nodes that founded the cluster. Later ones join through them. */
@@ -48,7 +51,9 @@ export class ClusterNodes implements AsyncDisposable {
   readonly #running = new Map<string, Child>();
   readonly #exits: Promise<void>[] = [];
 
-  constructor(options: ClusterNodesOptions) {
+  constructor(owner: Owner, options: ClusterNodesOptions) {
+    this.#stopping = owner.stopping;
+    this.#folder = options.folder ?? owner.folder();
     this.#options = options;
   }
 
@@ -93,7 +98,7 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   dataDir(id: string): string {
-    return join(this.#options.folder, id);
+    return join(this.#folder, id);
   }
 
   /** Starts a stopped node, and resolves when it is listening. */
@@ -132,7 +137,7 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   async untilConnected(): Promise<void> {
-    const { signal } = this.#options;
+    const { signal } = this.#stopping;
     const deadlineMs = performance.now() + CONNECT_TIMEOUT_MS;
     for (const url of this.urls)
       while (this.urls.length > 1 && !(await seesItsPeers(url, signal))) {
@@ -168,7 +173,7 @@ export class ClusterNodes implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...Array.from(this.#running.keys(), (id) => this.stop(id)), ...this.#exits]);
-    if (this.#options.removesFolder) rmSync(this.#options.folder, { recursive: true, force: true });
+    if (this.#options.folder === undefined) rmSync(this.#folder, { recursive: true, force: true });
   }
 
   /** Resolves to the first message of the process. */
@@ -177,8 +182,8 @@ export class ClusterNodes implements AsyncDisposable {
     program: string,
     { options, checkout = THIS_CHECKOUT }: { options: object; checkout: string | undefined },
   ): Promise<string> {
-    const { profiles, onLost, signal } = this.#options;
-    signal.throwIfAborted();
+    const { profiles } = this.#options;
+    this.#stopping.signal.throwIfAborted();
     const forked = fork(program, [JSON.stringify(options), checkout], {
       detached: true,
       execArgv:
@@ -188,7 +193,7 @@ export class ClusterNodes implements AsyncDisposable {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     const why = new Error(`${id} exited unexpectedly`);
-    const child = new Child(forked).onLost(() => onLost(why));
+    const child = new Child(forked).onLost(() => this.#stopping.abort(why));
     this.#running.set(id, child);
     this.#exits.push(child.exited);
     const message = await child.nextMessage<string>();

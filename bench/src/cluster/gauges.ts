@@ -10,12 +10,8 @@ export type Gauges = Readonly<Record<string, number>>;
 /** The gauges of unfinished background work. Those that a node does not export are omitted. */
 export async function backlogOf(url: string, signal: AbortSignal): Promise<Gauges> {
   const text = await metricsText(url, signal);
-  return Object.fromEntries(
-    BACKLOG.flatMap((name) => {
-      const samples = samplesOf(text, name);
-      return samples.length === 0 ? [] : [[name, sum(samples)]];
-    }),
-  );
+  const exported = BACKLOG.filter((name) => samplesOf(text, name).length > 0);
+  return Object.fromEntries(exported.map((name) => [name, sum(samplesOf(text, name))]));
 }
 
 export async function seesItsPeers(url: string, signal: AbortSignal): Promise<boolean> {

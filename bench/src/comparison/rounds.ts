@@ -71,10 +71,7 @@ async function interleave(
   { loads, rounds, seconds }: Options,
 ): Promise<Row[]> {
   const heats = loads.map((load) =>
-    entrants.map((entrant) => {
-      const measured: Round[] = [];
-      return { entrant, row: { ...entrant.names, load, rounds: measured } };
-    }),
+    entrants.map((entrant) => ({ entrant, row: { ...entrant.names, load, rounds: [] as Round[] } })),
   );
   for (let round = 0; round < rounds; round++)
     // Every other round runs backwards, so that nobody always inherits the same system's compaction.

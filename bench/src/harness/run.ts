@@ -8,10 +8,6 @@ import { ClusterNodes, type ClusterNodesOptions } from '../cluster/cluster-nodes
 const SMOKE_PAUSE_MS_MAX = 200;
 const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const;
 
-type NodesOptions = Pick<ClusterNodesOptions, 'checkout' | 'count' | 'node' | 'profiles'> & {
-  readonly folder?: string | undefined;
-};
-
 export class Run implements AsyncDisposable {
   readonly stopping: AbortController;
   readonly signal: AbortSignal;
@@ -41,16 +37,9 @@ export class Run implements AsyncDisposable {
     return resource;
   }
 
-  /** Starts a cluster. Unless `folder` is given, its data is removed with it. Losing a node aborts the run. */
-  async startNodes(options: NodesOptions = {}): Promise<ClusterNodes> {
-    const nodes = new ClusterNodes({
-      onLost: (why) => this.stopping.abort(why),
-      ...options,
-      folder: options.folder ?? this.folder(),
-      removesFolder: options.folder === undefined,
-      signal: this.signal,
-    });
-    return await this.own(nodes).start();
+  /** Starts a cluster. Losing a node aborts the run. */
+  startNodes(options: ClusterNodesOptions = {}): Promise<ClusterNodes> {
+    return this.own(new ClusterNodes(this, options)).start();
   }
 
   /** Waits for background work to settle. A smoke run hardly waits. */

@@ -2,6 +2,9 @@
 import { spreadOf } from './statistics.ts';
 import type { Row } from './table.ts';
 
+/** Figures by the name of their measurement. */
+export type Figures = Record<string, number>;
+
 export class Series {
   readonly #contenders: readonly string[];
   readonly #figures = new Map<string, Map<string, number[]>>();
@@ -13,6 +16,10 @@ export class Series {
   add(measurement: string, contender: string, figure: number): void {
     const byContender = this.#figures.getOrInsertComputed(measurement, () => new Map<string, number[]>());
     byContender.set(contender, [...(byContender.get(contender) ?? []), figure]);
+  }
+
+  addAll(contender: string, figures: Figures): void {
+    for (const [measurement, figure] of Object.entries(figures)) this.add(measurement, contender, figure);
   }
 
   /** The first contender's figure divided by the second's, for each round. */

@@ -30,21 +30,15 @@ export interface Timing extends Pick<TimedCall, 'name' | 'records' | 'note'> {
 
 /** Measures each call for `seconds`, after a third of that as a warm-up. Rejects if a call fails. */
 export async function timeCalls(run: Run, calls: readonly TimedCall[], seconds: number): Promise<Timing[]> {
-  const rounds = calls.map((): Timing[] => []);
+  const timings = calls.map((call) => ({ ...call, latenciesMs: [] as number[], elapsedMs: 0 }));
   for (let round = 0; round <= ROUNDS; round++)
-    for (const [i, call] of calls.entries()) {
-      const timing = await timeRound(call, (1000 * seconds) / ROUNDS, run.signal);
-      if (round > 0) rounds[i]?.push(timing);
+    for (const timing of timings) {
+      const { latenciesMs, elapsedMs } = await timeRound(timing, (1000 * seconds) / ROUNDS, run.signal);
+      if (round === 0) continue;
+      timing.latenciesMs = timing.latenciesMs.concat(latenciesMs);
+      timing.elapsedMs += elapsedMs;
     }
-  return calls.map((call, i) => pooled(call, rounds[i] ?? []));
-}
-
-function pooled(call: TimedCall, rounds: readonly Timing[]): Timing {
-  return {
-    ...call,
-    latenciesMs: rounds.flatMap(({ latenciesMs }) => latenciesMs),
-    elapsedMs: sum(rounds.map(({ elapsedMs }) => elapsedMs)),
-  };
+  return timings;
 }
 
 async function timeRound(timed: TimedCall, time: number, signal: AbortSignal): Promise<Timing> {

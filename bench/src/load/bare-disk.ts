@@ -2,6 +2,7 @@
 import { closeSync, fdatasyncSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import type { Run } from '../harness/run.ts';
 
 /** The file is truncated at this size, so that a fast disk does not fill up. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
@@ -11,17 +12,9 @@ export interface BareDisk {
   readonly syncsPerSecond: number;
 }
 
-export interface BareDiskOptions {
-  readonly folder: string;
-  readonly blobBytes: number;
-  readonly seconds: number;
-  readonly signal: AbortSignal;
-}
-
-/** Leaves no file. Rejects with the signal's reason when that aborts. */
-export async function measureBareDisk(options: BareDiskOptions): Promise<BareDisk> {
-  const { folder, blobBytes, seconds, signal } = options;
-  const file = join(folder, 'bare-disk');
+/** Leaves no file. Rejects if the run is aborted. */
+export async function measureBareDisk(run: Run, blobBytes: number, seconds: number): Promise<BareDisk> {
+  const file = join(run.folder(), 'bare-disk');
   const blob = Buffer.alloc(blobBytes, 'mendlog ');
   const fd = openSync(file, 'w');
   try {
@@ -37,7 +30,7 @@ export async function measureBareDisk(options: BareDiskOptions): Promise<BareDis
       syncs++;
       // Yield so that signals are handled.
       await setImmediate();
-      signal.throwIfAborted();
+      run.signal.throwIfAborted();
     }
     return { blobBytes, syncsPerSecond: (1000 * syncs) / (performance.now() - startedMs) };
   } finally {

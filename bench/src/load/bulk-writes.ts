@@ -1,5 +1,5 @@
 /** Fills partitions before a measurement. */
-import type { WriteResult, WriteSettled } from '@mendlog/client';
+import type { Partition, WriteResult, WriteSettled } from '@mendlog/client';
 
 const BATCH_RECORDS = 1000;
 
@@ -13,4 +13,14 @@ export async function writeInBatches(
     for (const outcome of await write(numbers, first / BATCH_RECORDS))
       if ('error' in outcome) throw outcome.error;
   }
+}
+
+/** Puts `key-0`, `key-1` and so on, on all replicas. */
+export function putKeys(
+  partition: Partition<Uint8Array>,
+  count: number,
+  value: () => Uint8Array,
+): Promise<void> {
+  const entryOf = (n: number): [string, Uint8Array] => [`key-${n}`, value()];
+  return writeInBatches(count, (numbers) => partition.putMany(numbers.map(entryOf), { consistency: 'ALL' }));
 }

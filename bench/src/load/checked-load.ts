@@ -62,11 +62,9 @@ export class CheckedLoad {
     const startedMs = performance.now();
     const key = number % 3 === 0 ? undefined : this.#idleKeys.shift();
     try {
-      await (key === undefined
-        ? this.#append(number)
-        : number % 3 === 1
-          ? this.#put(key, number)
-          : this.#get(key));
+      if (key === undefined) await this.#append(number);
+      else if (number % 3 === 1) await this.#put(key, number);
+      else await this.#get(key);
     } catch (thrown) {
       const { code, message } = toMendlogError(thrown);
       this.#fault(`${code} (${message.replaceAll(/\d+/g, 'N')})`);

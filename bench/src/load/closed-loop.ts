@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { toMendlogError } from '@mendlog/core';
 import type { Run } from '../harness/run.ts';
-import { sum } from '../harness/statistics.ts';
+import { sum, timed } from '../harness/statistics.ts';
 import { Loop } from './loop.ts';
 import type { Call } from './modes.ts';
 import { type TimeSlot, untilSlotMs } from './time-slots.ts';
@@ -30,6 +30,13 @@ export class ClosedLoop extends Loop {
 
   async run(): Promise<void> {
     await Promise.all(Array.from({ length: this.#outstanding }, () => this.#caller()));
+  }
+
+  /** Runs for this long, and resolves to the successful calls per second until the last has ended. */
+  async rateFor(seconds: number): Promise<number> {
+    setTimeout(() => this.stop(), 1000 * seconds);
+    const [ms] = await timed(() => this.run());
+    return (1000 * this.latencies.count) / ms;
   }
 
   async #caller(): Promise<void> {

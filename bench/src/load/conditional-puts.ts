@@ -96,8 +96,7 @@ export async function modifyRates(run: Run, { urls, seconds }: Options): Promise
       'most attempts of a call': attemptsMax,
       'longest call, ms': longestMs,
     };
-    if (round > 0)
-      for (const [name, figure] of Object.entries(figures)) series.add(name, `${WRITERS} writers`, figure);
+    if (round > 0) series.addAll(`${WRITERS} writers`, figures);
   }
   return series.rows();
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { startCpuProfile } from 'node:v8';
 import { importMendlog } from '../cluster/checkout.ts';
 import { backlogOf, type Gauges } from '../cluster/gauges.ts';
-import { WriterProcesses } from '../cluster/writer-processes.ts';
+import { type WriterLoad, WriterProcesses } from '../cluster/writer-processes.ts';
 import type { Run } from '../harness/run.ts';
 import { ClosedLoop } from './closed-loop.ts';
 import { LoadClients } from './load-clients.ts';
@@ -18,15 +18,9 @@ import type { TimeSlot } from './time-slots.ts';
 /** Calls per second, or a multiple of the closed loop's throughput. */
 export type Rate = { readonly callsPerSecond: number } | { readonly timesPeak: number };
 
-export interface LevelOptions {
-  /** A name of `MODES`. */
-  readonly mode: string;
-  readonly outstanding: number;
-  readonly seconds: number;
-  /** In seconds. */
-  readonly warmUp: number;
-  readonly partitions: number;
-  readonly clients: number;
+export interface LevelOptions
+  extends Pick<LoopContext, 'seconds' | 'warmUp'>,
+    Omit<WriterLoad, 'urls' | 'turn'> {
   readonly processes: number;
   readonly rate: Rate | undefined;
   /** If given, the load comes from writer processes of `checkout`, and only during this slot. */
@@ -67,7 +61,8 @@ export async function measureLevel(run: Run, options: LevelOptions): Promise<Lev
   };
   if (processes > 1 || slot !== undefined) {
     const load = { urls, mode, outstanding, partitions, clients, turn: slot };
-    await using writers = new WriterProcesses(run, load, { count: processes, checkout: slot && checkout });
+    const from = { count: processes, checkout: slot === undefined ? undefined : checkout };
+    await using writers = new WriterProcesses(run, load, from);
     await writers.started();
     return { outstanding, ...(await measureClosed(writers, urls, context)), offered: undefined };
   }
@@ -87,18 +82,8 @@ async function measureClosed(
   context: LoopContext,
 ): Promise<Omit<LevelResult, 'outstanding' | 'offered'>> {
   const readGauges = () => Promise.all(urls.map((url) => backlogOf(url, context.run.signal)));
-  let gaugesAfterWarmUp: readonly Gauges[] = [];
-  let gaugesAtEnd: readonly Gauges[] = [];
-  const result = await measureLoop(closed, {
-    ...context,
-    async onWarm() {
-      gaugesAfterWarmUp = await readGauges();
-    },
-    async onEnd() {
-      gaugesAtEnd = await readGauges();
-    },
-  });
-  return { ...result, gaugesAfterWarmUp, gaugesAtEnd };
+  const { result, afterWarmUp, atEnd } = await measureLoop(closed, context, readGauges);
+  return { ...result, gaugesAfterWarmUp: afterWarmUp, gaugesAtEnd: atEnd };
 }
 
 async function measureOffered(
@@ -110,14 +95,7 @@ async function measureOffered(
   const callsPerSecond = 'timesPeak' in rate ? median * rate.timesPeak : rate.callsPerSecond;
   const open = new OpenLoop(call, callsPerSecond);
   const name = `${Math.round(callsPerSecond)} offered a second`;
-  let offered = 0;
-  const result = await measureLoop(open, {
-    ...context,
-    name,
-    async onEnd() {
-      offered = open.offered;
-    },
-  });
+  const { result, atEnd: offered } = await measureLoop(open, { ...context, name }, async () => open.offered);
   const seconds = result.windows.reduce((sum, window) => sum + window.seconds, 0);
   const shareOfPeak = result.recordsPerSecond.median / median;
   return { ...result, callsPerSecond, offeredPerSecond: offered / seconds, shareOfPeak };

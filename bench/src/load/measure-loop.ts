@@ -32,12 +32,14 @@ export interface LoopContext {
   /** Process IDs by node ID. */
   readonly pids: Readonly<Record<string, number>>;
   readonly run: Run;
-  readonly onWarm?: () => Promise<void>;
-  readonly onEnd?: () => Promise<void>;
 }
 
-/** Warm-up, then windows; the loop has ended when this resolves or rejects. */
-export async function measureLoop(loop: Loop, context: LoopContext): Promise<LoopResult> {
+/** Calls `probe` after the warm-up and after the last window. The loop has ended when this resolves or rejects. */
+export async function measureLoop<Probed>(
+  loop: Loop,
+  context: LoopContext,
+  probe: () => Promise<Probed>,
+): Promise<{ result: LoopResult; afterWarmUp: Probed; atEnd: Probed }> {
   const { signal } = context.run;
   const running = loop.run();
   const windows: Window[] = [];
@@ -49,11 +51,11 @@ export async function measureLoop(loop: Loop, context: LoopContext): Promise<Loo
   });
   try {
     await delay(context.warmUp * 1000, undefined, { signal });
-    await context.onWarm?.();
+    const afterWarmUp = await probe();
     loop.forget();
     const { slot } = context;
     const { count, seconds } =
-      slot === undefined ? windowsOf(context.seconds) : windowsInSlots(slot, context.seconds);
+      slot === undefined ? windowsOf(context.seconds) : windowsInSlots(context.seconds);
     for (let before = read(); windows.length < count;) {
       if (slot !== undefined) {
         await delay(untilWindowMs(slot, Date.now()), undefined, { signal });
@@ -78,8 +80,7 @@ export async function measureLoop(loop: Loop, context: LoopContext): Promise<Loo
       errors: Object.fromEntries(loop.errors),
       windows,
     };
-    await context.onEnd?.();
-    return result;
+    return { result, afterWarmUp, atEnd: await probe() };
   } finally {
     loop.stop();
     await running;

@@ -1,12 +1,6 @@
 /** The workloads that --mode selects. Add an entry here for a new kind of call. */
-import type { Partition } from '@mendlog/client';
 import { roundRobin } from '../comparison/system.ts';
-
-/** What the calls of a run share. */
-interface ModeTarget {
-  readonly partitions: readonly Partition<Uint8Array>[];
-  readonly value: Uint8Array;
-}
+import type { LoadClients } from './load-clients.ts';
 
 /** Keys that puts and gets are spread over, all partitions together. */
 const KEYS = 100_000;
@@ -19,8 +13,8 @@ export type Call = () => Promise<unknown>;
 interface Mode {
   readonly what: string;
   /** Writes what the calls need. */
-  prepare?(target: ModeTarget): Promise<void>;
-  call(target: ModeTarget): Promise<unknown>;
+  prepare?(target: LoadClients): Promise<void>;
+  call(target: LoadClients): Promise<unknown>;
 }
 
 export const MODES: Readonly<Record<string, Mode>> = {
@@ -34,24 +28,23 @@ export const MODES: Readonly<Record<string, Mode>> = {
   },
   put: {
     what: `partition.put(key, value), ${KEYS} keys`,
-    call: ({ partitions, value }) =>
-      keyAt(partitions, anyKey(), (partition, key) => partition.put(key, value)),
+    call: (target) => put(target, anyKey()),
   },
   get: {
     what: `partition.get(key), ${KEYS} keys, all of them put before`,
-    async prepare({ partitions, value }) {
+    async prepare(target) {
       let next = 0;
       const fill = async () => {
-        while (next < KEYS) await keyAt(partitions, next++, (partition, key) => partition.put(key, value));
+        while (next < KEYS) await put(target, next++);
       };
       await Promise.all(Array.from({ length: FILL_OUTSTANDING }, fill));
     },
-    call: ({ partitions }) => keyAt(partitions, anyKey(), (partition, key) => partition.get(key)),
+    call: (target) => get(target, anyKey()),
   },
 };
 
 /** Prepares the cluster for a mode, and resolves to the call to measure. */
-export async function beginMode(name: string, target: ModeTarget): Promise<Call> {
+export async function beginMode(name: string, target: LoadClients): Promise<Call> {
   const mode = MODES[name];
   if (mode === undefined) throw new TypeError(`there is no mode ${name}`);
   await mode.prepare?.(target);
@@ -63,12 +56,16 @@ function anyKey(): number {
 }
 
 /** Each key belongs to one partition. */
-function keyAt<Result>(
-  partitions: readonly Partition<Uint8Array>[],
-  number: number,
-  call: (partition: Partition<Uint8Array>, key: string) => Promise<Result>,
-): Promise<Result> {
-  return call(roundRobin(partitions, number), `key-${String(number).padStart(12, '0')}`);
+function put({ partitions, value }: LoadClients, number: number): Promise<unknown> {
+  return roundRobin(partitions, number).put(keyOf(number), value);
+}
+
+function get({ partitions }: LoadClients, number: number): Promise<unknown> {
+  return roundRobin(partitions, number).get(keyOf(number));
+}
+
+function keyOf(number: number): string {
+  return `key-${String(number).padStart(12, '0')}`;
 }
 
 function anyOf<Item>(items: readonly Item[]): Item {

@@ -22,7 +22,7 @@ export class OpenLoop extends Loop {
   readonly #call: Call;
   readonly #callsPerMs: number;
   #outstanding = 0;
-  #idle: (() => void) | undefined;
+  readonly #ended = Promise.withResolvers<void>();
 
   constructor(call: Call, callsPerSecond: number) {
     super();
@@ -41,10 +41,7 @@ export class OpenLoop extends Loop {
         this.#begin(beganMs + begun / this.#callsPerMs);
       await new Promise((resolve) => setTimeout(resolve, STEP_MS));
     }
-    if (this.#outstanding > 0)
-      await new Promise<void>((resolve) => {
-        this.#idle = resolve;
-      });
+    if (this.#outstanding > 0) await this.#ended.promise;
   }
 
   override forget(): void {
@@ -60,7 +57,7 @@ export class OpenLoop extends Loop {
     }
     this.#outstanding++;
     const ended = () => {
-      if (--this.#outstanding === 0) this.#idle?.();
+      if (--this.#outstanding === 0 && this.isStopped) this.#ended.resolve();
     };
     this.#call()
       .then(

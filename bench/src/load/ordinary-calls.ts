@@ -7,22 +7,19 @@ import { Link, LinkGate } from '@mendlog/testing/link';
 import { diskMegabytes } from '../cluster/disk-usage.ts';
 import { processSeconds } from '../cluster/process-usage.ts';
 import type { Run } from '../harness/run.ts';
+import type { Figures } from '../harness/series.ts';
 import { median, sum } from '../harness/statistics.ts';
 import { writeInBatches } from './bulk-writes.ts';
 import { callsDuring } from './calls-during.ts';
 import { repeat } from './closed-loop.ts';
 import { requestEvent } from './events.ts';
 
-export type Figures = [measurement: string, figure: number][];
-
 /** Each load runs in one piece after a warm-up, so that it pays for its own checkpoints. */
 export async function appendRates(run: Run, seconds: number): Promise<Figures> {
   await using nodes = await run.startNodes();
   await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
-  const [one, tenants] = [
-    client.partition('one'),
-    Array.from({ length: 1000 }, (_, i) => client.partition(`tenant-${i}`)),
-  ];
+  const one = client.partition('one');
+  const tenants = Array.from({ length: 1000 }, (_, i) => client.partition(`tenant-${i}`));
   const rateOf = async (inFlight: number, forSeconds: number, call: () => Promise<unknown>) =>
     (await repeat(run, Array(inFlight).fill(call), forSeconds)).perSecond;
   const plain = () => one.append(requestEvent());
@@ -32,18 +29,14 @@ export async function appendRates(run: Run, seconds: number): Promise<Figures> {
   const early: number[] = [];
   while (early.length < 6) early.push(await rateOf(64, seconds / 3, plain));
   const plainRate = await warmRate(plain);
-  return [
-    ['appends/s, 1,024 in flight', plainRate],
-    [
-      'with idempotency keys / plain',
-      (await warmRate(() => one.append(requestEvent(), { idempotencyKey: randomUUID() }))) / plainRate,
-    ],
-    [
-      'to 1,000 partitions / to one',
-      (await warmRate(() => (tenants[randomInt(1000)] ?? one).append(requestEvent()))) / plainRate,
-    ],
-    ['after a start, slowest / median interval', Math.min(...early) / median(early)],
-  ];
+  const keyedRate = await warmRate(() => one.append(requestEvent(), { idempotencyKey: randomUUID() }));
+  const spreadRate = await warmRate(() => (tenants[randomInt(1000)] ?? one).append(requestEvent()));
+  return {
+    'appends/s, 1,024 in flight': plainRate,
+    'with idempotency keys / plain': keyedRate / plainRate,
+    'to 1,000 partitions / to one': spreadRate / plainRate,
+    'after a start, slowest / median interval': Math.min(...early) / median(early),
+  };
 }
 
 /** On one stopped node, as the difference from appends without keys. */
@@ -59,7 +52,7 @@ export async function keyBytes(run: Run, keys: number): Promise<Figures> {
     await nodes.stop('node1');
     megabytes.push((hasKeys ? 1 : -1) * diskMegabytes(nodes.dataDir('node1')));
   }
-  return [['disk bytes per idempotency key', (1e6 * sum(megabytes)) / keys]];
+  return { 'disk bytes per idempotency key': (1e6 * sum(megabytes)) / keys };
 }
 
 /** 600 appends a second to one partition of a node that is 60 ms away. */
@@ -81,15 +74,15 @@ export async function mixedLevels(run: Run, seconds: number): Promise<Figures> {
   const { latenciesMs, failed } = await callsDuring(delay(1000 * seconds), 600, (i) =>
     client.partition('one').append(requestEvent(), { consistency: i % 2 === 0 ? 'ONE' : 'QUORUM' }),
   );
-  return [
-    ['alternating levels at 60 ms, refused', failed],
-    ['alternating levels at 60 ms, median ms', median(latenciesMs)],
-  ];
+  return {
+    'alternating levels at 60 ms, refused': failed,
+    'alternating levels at 60 ms, median ms': median(latenciesMs),
+  };
 }
 
 /** The nodes restart first, so that no checkpoint falls into the measured time. Linux only. */
 export async function idleCpu(run: Run, partitions: number, seconds: number): Promise<Figures> {
-  if (process.platform !== 'linux') return [];
+  if (process.platform !== 'linux') return {};
   await using nodes = await run.startNodes();
   {
     await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
@@ -105,10 +98,6 @@ export async function idleCpu(run: Run, partitions: number, seconds: number): Pr
     return sum(Object.values(nodes.pids).map(processSeconds));
   };
   const before = await cpuAfterPause();
-  return [
-    [
-      `idle node with ${partitions} partitions, CPU %`,
-      (100 * ((await cpuAfterPause()) - before)) / ids.length / seconds,
-    ],
-  ];
+  const cpuSeconds = (await cpuAfterPause()) - before;
+  return { [`idle node with ${partitions} partitions, CPU %`]: (100 * cpuSeconds) / ids.length / seconds };
 }

@@ -16,10 +16,8 @@ const COMPARED: Readonly<Record<string, (window: Window) => number>> = {
 };
 
 export function printLevels(title: string, levels: readonly LevelResult[]): void {
-  printTable(
-    `${title}:`,
-    levels.map((level) => loopRow(level.outstanding, level)),
-  );
+  const closedLoops = levels.map((level) => loopRow(level.outstanding, level));
+  printTable(`${title}:`, closedLoops);
   const openLoops = levels.flatMap(({ outstanding, offered }) =>
     offered === undefined
       ? []

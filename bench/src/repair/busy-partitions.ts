@@ -14,12 +14,9 @@ const RECORDS = 100;
 const TICK_MS = 10;
 const IN_FLIGHT = 1024;
 
-export interface LoadedCluster {
+/** Disposing of them stops their nodes. */
+export class BusyPartitions implements AsyncDisposable {
   readonly nodes: ClusterNodes;
-  readonly busy: BusyPartitions;
-}
-
-class BusyPartitions {
   readonly names: readonly string[];
   failed = 0;
   firstFailure: string | undefined;
@@ -28,20 +25,23 @@ class BusyPartitions {
   readonly #partitions: readonly Partition<Uint8Array>[];
   #written = 0;
 
-  constructor(client: Client, count: number, workload: Workload) {
-    this.#client = client;
+  constructor(nodes: ClusterNodes, count: number, workload: Workload) {
+    this.nodes = nodes;
+    this.#client = createClient({ nodes: nodes.urls });
     this.#workload = workload;
     this.names = Array.from({ length: count }, (_, i) => `busy-${i}`);
-    this.#partitions = this.names.map((name) => client.partition(name, { codec: bytesCodec }));
+    this.#partitions = this.names.map((name) => this.#client.partition(name, { codec: bytesCodec }));
   }
 
-  async fill(): Promise<void> {
+  async fill(): Promise<this> {
     if (this.#workload === 'retention')
       for (const name of this.names)
         await this.#client.createPartition(name, { retention: { maxRecords: RECORDS } });
     await this.saturate(() => this.#written >= RECORDS * this.names.length);
     this.failed = 0;
     this.firstFailure = undefined;
+    if (this.#workload === 'hints') await this.nodes.stop('node3');
+    return this;
   }
 
   /** Writes each partition three times a second. Returns how many writes it made. */
@@ -61,6 +61,11 @@ class BusyPartitions {
     return this.#written - this.failed - before;
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#client.close();
+    await this.nodes[Symbol.asyncDispose]();
+  }
+
   async #write(): Promise<void> {
     const partition = this.#partitions[this.#written++ % this.#partitions.length];
     try {
@@ -72,24 +77,4 @@ class BusyPartitions {
       this.failed++;
     }
   }
-}
-
-/** Fills `count` partitions on the nodes. Disposing of the result stops the nodes. */
-export async function loaded(
-  nodes: ClusterNodes,
-  count: number,
-  workload: Workload,
-): Promise<LoadedCluster & AsyncDisposable> {
-  const client = createClient({ nodes: nodes.urls });
-  const busy = new BusyPartitions(client, count, workload);
-  await busy.fill();
-  if (workload === 'hints') await nodes.stop('node3');
-  return {
-    nodes,
-    busy,
-    async [Symbol.asyncDispose]() {
-      await client.close();
-      await nodes[Symbol.asyncDispose]();
-    },
-  };
 }

@@ -29,10 +29,12 @@ export async function timeCallsDuringReplay(
   { hints, seconds, kind, perSecond }: Calls & { readonly hints: number; readonly seconds: number },
 ): Promise<Timing> {
   await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
-  const pending = async (): Promise<number> => {
-    const all = poolOf(client)
+  const connections = () =>
+    poolOf(client)
       .nodesFor('')
-      .map(({ connection }) => connection.call.hints.stats.query(undefined));
+      .map(({ connection }) => connection);
+  const pending = async (): Promise<number> => {
+    const all = connections().map(({ call }) => call.hints.stats.query(undefined));
     return sum((await Promise.all(all)).map((stats) => stats.pending));
   };
   const p99Until = async (
@@ -55,11 +57,7 @@ export async function timeCallsDuringReplay(
   await missWrites(nodes, hints, signal);
   await nodes.startNode(STOPPED);
   await nodes.untilConnected();
-  await Promise.all(
-    poolOf(client)
-      .nodesFor('')
-      .map(({ connection }) => connection.waitUntilOpen(30_000)),
-  );
+  await Promise.all(connections().map((connection) => connection.waitUntilOpen(30_000)));
   const isTimeUp = (_: number, elapsedMs: number): boolean => elapsedMs > 500 * seconds;
   await p99Until(isTimeUp, WARM_UP_PER_SECOND);
   const held = await p99Until(isTimeUp);

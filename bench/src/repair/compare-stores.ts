@@ -21,40 +21,30 @@ export interface Comparison {
   readonly roundTrips: number;
 }
 
-class Messages {
-  bytes = 0;
-  trips = 0;
-
-  count<Output>(path: string, input: unknown, output: Output): Output {
-    this.trips += 1;
-    this.bytes += packr.pack([this.trips, 0, `peer.${path}`, input, TIMEOUT_MS]).length;
-    this.bytes += packr.pack([this.trips, 0, output]).length;
-    return output;
-  }
-}
-
 /** Finds all differences, but transfers no records. */
 export function compareStores(kernel: DigestKernel, here: Store, there: Store): Comparison {
-  const messages = new Messages();
+  let [bytes, roundTrips] = [0, 0];
+  const counted = <Output>(path: string, input: unknown, output: Output): Output => {
+    bytes += packr.pack([++roundTrips, 0, `peer.${path}`, input, TIMEOUT_MS]).length;
+    bytes += packr.pack([roundTrips, 0, output]).length;
+    return output;
+  };
   const session = new AntiEntropySession(kernel, { isBrief: true });
   const partition = COMPARED_PARTITION;
   let step: SessionStep = session.start();
   while (step.need !== 'nothing') {
     switch (step.need) {
       case 'roots':
-        if (messages.trips > 0) throw new Error('the stores differ by more than one round can find');
+        if (roundTrips > 0) throw new Error('the stores differ by more than one round can find');
         step = session.onRoots(
           replicaSummary(here, partition),
-          messages.count('root', { partition }, replicaSummary(there, partition)),
+          counted('root', { partition }, replicaSummary(there, partition)),
         );
         break;
       case 'rows': {
         const { level, ranges } = step;
-        const { rows } = messages.count(
-          'rows',
-          { partition, level, ranges },
-          { rows: there.rows(partition, level, ranges) },
-        );
+        const theirs = { rows: there.rows(partition, level, ranges) };
+        const { rows } = counted('rows', { partition, level, ranges }, theirs);
         step = session.onRows(here.rows(partition, level, ranges), rows);
         break;
       }
@@ -65,13 +55,13 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
         const { segments, first, symbols } = step;
         const request = { partition, segments, first, symbols };
         const served = runToEnd(serveSymbols(there, kernel, request));
-        step = session.onSymbols(messages.count('symbols', request, { answer: served }).answer);
+        step = session.onSymbols(counted('symbols', request, { answer: served }).answer);
         break;
       }
       case 'listings': {
         const ranges = step.ranges.map((range) => ({ partition, range }));
         const theirs = step.ranges.map((range) => there.list(partition, range));
-        const { listings } = messages.count('list', { ranges }, { listings: theirs });
+        const { listings } = counted('list', { ranges }, { listings: theirs });
         step = session.onListings(
           step.ranges.map((range) => here.list(partition, range)),
           listings,
@@ -85,7 +75,7 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
         throw new Error(`these stores should need no ${step.need}`);
     }
   }
-  return { missing: step.outcome.missingHere, bytes: messages.bytes, roundTrips: messages.trips };
+  return { missing: step.outcome.missingHere, bytes, roundTrips };
 }
 
 function runToEnd<Result>(work: Generator<void, Result>): Result {

@@ -3,7 +3,7 @@ import { TcpTraffic } from '../cluster/tcp-traffic.ts';
 import type { Run } from '../harness/run.ts';
 import { type Ratio, ratioOf, timed } from '../harness/statistics.ts';
 import { fixed, type Row } from '../harness/table.ts';
-import type { LoadedCluster } from './busy-partitions.ts';
+import type { BusyPartitions } from './busy-partitions.ts';
 
 const BYTES = { pairs: 4, windowMs: 8000 };
 const THROUGHPUT = { pairs: 16, windowMs: 3000 };
@@ -13,12 +13,12 @@ const SETTLE_MS = 2000;
 
 export async function measureCost(
   run: Run,
-  measured: LoadedCluster,
-  baseline: LoadedCluster,
+  measured: BusyPartitions,
+  baseline: BusyPartitions,
 ): Promise<Omit<Row, 'labels'>> {
   const alternate = async (
     { pairs, windowMs }: typeof BYTES,
-    window: (cluster: LoadedCluster, isOver: () => boolean) => Promise<number>,
+    window: (busy: BusyPartitions, isOver: () => boolean) => Promise<number>,
   ): Promise<Ratio> => {
     const [ours, theirs]: [number[], number[]] = [[], []];
     for (let pair = 0; pair < pairs; pair++)
@@ -28,13 +28,13 @@ export async function measureCost(
       }
     return ratioOf(ours, theirs);
   };
-  const bytes = await alternate(run.isSmoke ? SMOKE : BYTES, async ({ nodes, busy }, isOver) => {
-    using traffic = new TcpTraffic(nodes.urls, Object.values(nodes.pids));
+  const bytes = await alternate(run.isSmoke ? SMOKE : BYTES, async (busy, isOver) => {
+    using traffic = new TcpTraffic(busy.nodes.urls, Object.values(busy.nodes.pids));
     const writes = await busy.pace(isOver);
     await run.pause(SETTLE_MS);
     return traffic.bytes() / writes;
   });
-  const throughput = await alternate(run.isSmoke ? SMOKE : THROUGHPUT, async ({ busy }, isOver) => {
+  const throughput = await alternate(run.isSmoke ? SMOKE : THROUGHPUT, async (busy, isOver) => {
     const [ms, writes] = await timed(() => busy.saturate(isOver));
     await run.pause(SETTLE_MS);
     return writes / ms;

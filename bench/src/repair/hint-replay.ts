@@ -18,11 +18,7 @@ const POLL_MS = 25;
 export async function timeHintReplay(
   run: Run,
   nodes: ClusterNodes,
-  {
-    hints,
-    rounds,
-    isOneByOne = false,
-  }: { readonly hints: number; readonly rounds: number; readonly isOneByOne?: boolean },
+  { hints, rounds, isOneByOne }: { hints: number; rounds: number; isOneByOne: boolean },
 ): Promise<Timing> {
   const { signal } = run;
   const others = nodes.urls.filter((url) => url !== nodes.url(STOPPED));

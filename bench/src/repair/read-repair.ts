@@ -7,7 +7,7 @@ import { StaleReplicas } from '../cluster/stale-replicas.ts';
 import type { Run } from '../harness/run.ts';
 import { formatCell } from '../harness/table.ts';
 import { type Timing, timeCalls } from '../harness/time-calls.ts';
-import { writeInBatches } from '../load/bulk-writes.ts';
+import { putKeys } from '../load/bulk-writes.ts';
 
 const KEYS = 1000;
 
@@ -17,13 +17,7 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
   const value = randomBytes(256);
   const synced = client.partition('synced', { codec: bytesCodec });
   const stale = client.partition('stale', { codec: bytesCodec });
-  for (const partition of [synced, stale])
-    await writeInBatches(KEYS, (numbers) =>
-      partition.putMany(
-        numbers.map((n) => [`key-${n}`, value]),
-        { consistency: 'ALL' },
-      ),
-    );
+  for (const partition of [synced, stale]) await putKeys(partition, KEYS, () => value);
   using replicas = new StaleReplicas(nodes.urlOf, value);
   await replicas.open();
 

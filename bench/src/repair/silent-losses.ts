@@ -7,7 +7,7 @@ import { PeerStores } from '../cluster/peer-stores.ts';
 import type { Run } from '../harness/run.ts';
 import { spreadOf } from '../harness/statistics.ts';
 import type { Row } from '../harness/table.ts';
-import type { LoadedCluster } from './busy-partitions.ts';
+import type { BusyPartitions } from './busy-partitions.ts';
 
 const LOSSES = 100;
 /** Longer than the interval of retention. */
@@ -23,9 +23,10 @@ interface Loss {
 
 export async function measureLosses(
   run: Run,
-  { nodes, busy }: LoadedCluster,
+  busy: BusyPartitions,
   spreadMs: number,
 ): Promise<Omit<Row, 'labels'>> {
+  const { nodes } = busy;
   const urls = Object.fromEntries(Object.keys(nodes.pids).map((id) => [id, nodes.url(id)]));
   using stores = new PeerStores(urls);
   await stores.open();
@@ -74,10 +75,8 @@ export async function measureLosses(
 
 async function lose(stores: PeerStores, partition: string, victim: string): Promise<Loss> {
   const { peer } = stores.callsOf(victim);
-  const {
-    heads: [counter = 1],
-  } = await peer.heads.query({ partitions: [partition] });
-  const version = { counter, origin: originFromBits(1n) };
+  const { heads } = await peer.heads.query({ partitions: [partition] });
+  const version = { counter: heads[0] ?? 1, origin: originFromBits(1n) };
   const atMs = Date.now();
   await stores.storeWithout(
     victim,

@@ -1,9 +1,10 @@
 /** Measures how fast anti-entropy finds and repairs silent losses in busy partitions, or what looking for them costs. */
+import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
 import { CHECKOUT, COUNT, decimal, flag, listOf, oneOf, optional, toggle } from '../harness/flags.ts';
 import { hasProgram } from '../harness/requirements.ts';
 import { defineSuite } from '../harness/suite.ts';
 import { printTable, type Row } from '../harness/table.ts';
-import { loaded, WORKLOADS } from '../repair/busy-partitions.ts';
+import { BusyPartitions, WORKLOADS } from '../repair/busy-partitions.ts';
 import { measureCost } from '../repair/detection-cost.ts';
 import { measureLosses } from '../repair/silent-losses.ts';
 
@@ -27,8 +28,9 @@ export default defineSuite(FLAGS, async (run, { partitions, workload: workloads,
   for (const count of partitions)
     for (const workload of workloads) {
       run.progress(`${count} partitions, ${workload} ...`);
-      await using measured = await loaded(await run.startNodes(), count, workload);
-      await using other = isCost ? await loaded(await run.startNodes(baseline), count, workload) : undefined;
+      const filled = (nodes: ClusterNodes) => new BusyPartitions(nodes, count, workload).fill();
+      await using measured = await filled(await run.startNodes());
+      await using other = isCost ? await filled(await run.startNodes(baseline)) : undefined;
       const result = await (other
         ? measureCost(run, measured, other)
         : measureLosses(run, measured, 1000 * spread));

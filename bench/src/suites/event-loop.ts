@@ -32,8 +32,7 @@ export default defineSuite(FLAGS, async (run, { seconds, rounds }) => {
     for (const [place, worker] of Object.entries(PLACES)) {
       run.progress(`Round ${round}, ${place} ...`);
       await using nodes = await run.startNodes();
-      const figures = await measureRound(run, nodes, { worker, seconds });
-      for (const [measurement, figure] of Object.entries(figures)) series.add(measurement, place, figure);
+      series.addAll(place, await measureRound(run, nodes, { worker, seconds }));
     }
   printTable('The event loop, as median and range. Delays below 10 ms are not resolved:', series.rows());
 });

@@ -7,14 +7,14 @@ import { THIS_CHECKOUT } from '../cluster/checkout.ts';
 import { randomValues } from '../comparison/random-values.ts';
 import { type Contender, type SingleCall, startCluster, startFloor } from '../floor/contenders.ts';
 import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, PATH, SECONDS } from '../harness/flags.ts';
-import { Series } from '../harness/series.ts';
+import { type Figures, Series } from '../harness/series.ts';
 import { quantile, timed } from '../harness/statistics.ts';
 import { defineSuite } from '../harness/suite.ts';
 import { printTable } from '../harness/table.ts';
 import { ClosedLoop } from '../load/closed-loop.ts';
 import { type HttpRequest, httpLoad } from '../load/http-load.ts';
 
-type Turn = (contender: Contender, seconds: number) => Promise<[measurement: string, figure: number][]>;
+type Turn = (contender: Contender, seconds: number) => Promise<Figures>;
 
 const FLOOR = 'floor';
 const LABELS: Readonly<Record<SingleCall, string>> = {
@@ -54,11 +54,7 @@ export default defineSuite(FLAGS, async (run, { only, seconds, rounds, warmUp, b
       await TURNS[call](contender, name === FLOOR ? warmUp / 10 : warmUp);
     for (let round = 0; round < rounds; round++)
       for (const [name, contender] of order.reverse())
-        for (const [measurement, figure] of await TURNS[call](
-          contender,
-          name === FLOOR ? seconds / 3 : seconds,
-        ))
-          series.add(measurement, name, figure);
+        series.addAll(name, await TURNS[call](contender, name === FLOOR ? seconds / 3 : seconds));
   }
   printTable('Median and range of the rounds. The ratio is to the floor:', series.rows());
 });
@@ -77,17 +73,16 @@ function singly(...calls: SingleCall[]): Turn {
     // A get whose stale replica responds late is answered by the other two.
     if (repairs < 0.9 * gets - 10)
       throw new Error(`${gets} gets should have repaired a replica, but only ${repairs} did`);
-    return [...latencies].flatMap(([call, latenciesMs]) =>
-      [50, 99].map((rank): [string, number] => [
-        `${LABELS[call]}, p${rank} ms`,
-        quantile(latenciesMs, rank / 100),
-      ]),
-    );
+    const figures: Figures = {};
+    for (const [call, latenciesMs] of latencies)
+      for (const rank of [50, 99])
+        figures[`${LABELS[call]}, p${rank} ms`] = quantile(latenciesMs, rank / 100);
+    return figures;
   };
 }
 
 async function post({ urls }: Contender, seconds: number): ReturnType<Turn> {
-  const figures: [string, number][] = [];
+  const figures: Figures = {};
   for (const { to, connections, partitions } of POSTS) {
     const request = (): HttpRequest => ({
       path: '/api/write',
@@ -100,7 +95,7 @@ async function post({ urls }: Contender, seconds: number): ReturnType<Turn> {
     });
     if (failed > 0) throw new Error(`${failed} writes to the ${to} failed`);
     const spread = partitions > 1 ? ` over ${partitions} partitions` : '';
-    figures.push([`POST/s to a ${to}, ${connections} connections${spread}`, perSecond]);
+    figures[`POST/s to a ${to}, ${connections} connections${spread}`] = perSecond;
   }
   return figures;
 }
@@ -108,11 +103,10 @@ async function post({ urls }: Contender, seconds: number): ReturnType<Turn> {
 async function bulk({ appendInBulk }: Contender, seconds: number): ReturnType<Turn> {
   const nextValue = randomValues(BULK.valueBytes);
   const loop = new ClosedLoop(() => appendInBulk(nextValue()), BULK.inFlight);
-  setTimeout(() => loop.stop(), 1000 * seconds).unref();
-  const [elapsedMs] = await timed(() => loop.run());
+  const perSecond = await loop.rateFor(seconds);
   if (loop.errors.size > 0) throw new Error(`appends failed with ${[...loop.errors.keys()].join(', ')}`);
   // Keeps the work that a contender has postponed out of the next turn.
   await delay(BULK.settleMs);
   const label = `appends/s, ${BULK.valueBytes} random bytes, ${BULK.inFlight.toLocaleString('en')} in flight`;
-  return [[label, (1000 * loop.latencies.count) / elapsedMs]];
+  return { [label]: perSecond };
 }

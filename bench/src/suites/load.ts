@@ -71,12 +71,11 @@ export default defineSuite(FLAGS, async (run, options) => {
       outstanding,
       profiles: profile && join(profile, `${outstanding}-outstanding`),
     };
-    const slotOf = (number: number) => (beside === undefined ? undefined : { number, of: 2 });
     const [own, other] = await Promise.all([
-      measureLevel(run, { ...level, slot: slotOf(0) }),
+      measureLevel(run, { ...level, slot: beside === undefined ? undefined : 0 }),
       beside === undefined
         ? undefined
-        : measureLevel(run, { ...level, slot: slotOf(1), checkout: beside, profiles: undefined }),
+        : measureLevel(run, { ...level, slot: 1, checkout: beside, profiles: undefined }),
     ]);
     levels.push(own);
     if (other !== undefined) otherLevels.push(other);
@@ -103,7 +102,6 @@ function checkCombination({ rate, processes, beside, outstanding }: Options): vo
 async function bareDisk(run: Run, options: Options): Promise<BareDisk[]> {
   const seconds = Math.min(BARE_DISK_SECONDS_MAX, options.seconds / 10);
   const measured: BareDisk[] = [];
-  for (const blobBytes of BLOB_BYTES)
-    measured.push(await measureBareDisk({ folder: run.folder(), blobBytes, seconds, signal: run.signal }));
+  for (const blobBytes of BLOB_BYTES) measured.push(await measureBareDisk(run, blobBytes, seconds));
   return measured;
 }

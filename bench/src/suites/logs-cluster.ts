@@ -29,19 +29,13 @@ const FLAGS = {
 export default defineSuite(FLAGS, async (run, { file, lines, rounds, beside, profile }) => {
   requireLinux();
   const path = await logFile(run, file, lines);
-  const checkouts = checkoutsWith(beside);
+  const checkouts = checkoutsWith(beside, profile);
   const series = new Series([...checkouts.keys()]);
   for (let round = 1; round <= rounds; round++)
-    for (const [name, checkout] of checkouts) {
+    for (const [name, build] of checkouts) {
       run.progress(`Round ${round}, ${name} ...`);
-      const profiles = checkout === beside ? undefined : profile;
-      await using nodes = await run.startNodes({
-        checkout,
-        profiles,
-        node: { retention: { intervalMs: 1000 } },
-      });
-      for (const [measurement, figure] of Object.entries(await measureRound(run, nodes, { path, lines })))
-        series.add(measurement, name, figure);
+      await using nodes = await run.startNodes({ ...build, node: { retention: { intervalMs: 1000 } } });
+      series.addAll(name, await measureRound(run, nodes, { path, lines }));
     }
   printTable('Median and range of the rounds. CPU time is that of all nodes:', series.rows());
 });

@@ -1,7 +1,7 @@
 /** Times queries on three nodes that all receive logs while retention trims them, also with a node down. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
-import { checkoutsWith } from '../cluster/checkout.ts';
+import { type Build, checkoutsWith } from '../cluster/checkout.ts';
 import {
   CHECKOUT,
   COUNT,
@@ -13,9 +13,8 @@ import {
   PATTERN,
   SECONDS,
 } from '../harness/flags.ts';
-import { latencyRow } from '../harness/latency-row.ts';
 import type { Run } from '../harness/run.ts';
-import { timed } from '../harness/statistics.ts';
+import { median, quantile, timed } from '../harness/statistics.ts';
 import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 import { printTable, type Row } from '../harness/table.ts';
 import { appendDuring } from '../load/light-load.ts';
@@ -46,26 +45,17 @@ const LONG_QUERIES: Queries = {
 
 export default defineSuite(FLAGS, async (run, options) => {
   const path = await logFile(run, undefined, 3 * options.lines);
-  for (const [name, checkout] of checkoutsWith(options.beside)) {
-    const profile = checkout === options.beside ? undefined : options.profile;
-    printTable(
-      `Latency during writes, ${name}:`,
-      await measurePhases(run, { path, checkout }, { ...options, profile }),
-    );
-  }
+  for (const [name, build] of checkoutsWith(options.beside, options.profile))
+    printTable(`Latency during writes, ${name}:`, await measurePhases(run, { path, build }, options));
 });
 
 async function measurePhases(
   run: Run,
-  { path, checkout }: { path: string; checkout: string },
-  { lines, rate: rates, only, seconds, profile }: OptionsOf<typeof FLAGS>,
+  { path, build }: { path: string; build: Build },
+  { lines, rate: rates, only, seconds }: OptionsOf<typeof FLAGS>,
 ): Promise<Row[]> {
   await using feed = new LogFeed(path);
-  await using nodes = await run.startNodes({
-    checkout,
-    profiles: profile,
-    node: { retention: { intervalMs: 1000 } },
-  });
+  await using nodes = await run.startNodes({ ...build, node: { retention: { intervalMs: 1000 } } });
   await using client = createClient({ nodes: nodes.urls });
   const recentIds: string[] = [];
   feed.onSent = (body) => {
@@ -86,8 +76,11 @@ async function measurePhases(
         repeat(urls, queries, isDone),
         appendDuring(writing, client.partition('events')),
       ]);
-      for (const [call, latenciesMs] of Object.entries({ ...byQuery, append }))
-        rows.push(latencyRow({ phase, 'lines/s': (1000 * sent) / ms, call }, latenciesMs));
+      for (const [call, latenciesMs] of Object.entries({ ...byQuery, append })) {
+        const samples = latenciesMs.length;
+        const figures = { 'median ms': median(latenciesMs), 'p99 ms': quantile(latenciesMs, 0.99), samples };
+        rows.push({ labels: { phase, 'lines/s': (1000 * sent) / ms, call }, samples, figures });
+      }
     }
   };
   await feed.sendLines(nodes.urls, lines);

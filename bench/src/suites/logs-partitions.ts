@@ -21,15 +21,12 @@ const FLAGS = {
 };
 
 export default defineSuite(FLAGS, async (run, { partitions, rounds, settle, beside, profile }) => {
-  const [checkouts, lines] = [checkoutsWith(beside), [...generatedLog(LINES * partitions)]];
+  const [checkouts, lines] = [checkoutsWith(beside, profile), [...generatedLog(LINES * partitions)]];
   const series = new Series([...checkouts.keys()]);
   const sizes: number[] = lines.flatMap((line) => JSON.parse(line).rows ?? []);
-  for (const [name, checkout] of checkouts) {
+  for (const [name, build] of checkouts) {
     run.progress(`Loading ${name} ...`);
-    await using nodes = await run.startNodes({
-      checkout,
-      profiles: checkout === beside ? undefined : profile,
-    });
+    await using nodes = await run.startNodes(build);
     const [loadMs] = await timed(() => load(nodes.urls, lines));
     series.add('ingest, lines/s', name, (1000 * lines.length) / loadMs);
     await run.pause(1000 * settle);

@@ -22,8 +22,8 @@ const FLAGS = {
 export default defineSuite(FLAGS, async (run, { file, lines, word, seconds, beside }) => {
   const path = await logFile(run, file, lines);
   const clients = new Map<string, Client>();
-  for (const [name, checkout] of checkoutsWith(beside)) {
-    const nodes = await run.startNodes({ checkout });
+  for (const [name, build] of checkoutsWith(beside)) {
+    const nodes = await run.startNodes(build);
     await sendFile(`${nodes.coordinatorUrl('logs')}/api/ingest/logs`, path);
     clients.set(name, run.own(createClient({ nodes: nodes.urls, timeoutMs: 60_000 })));
   }

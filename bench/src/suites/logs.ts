@@ -74,7 +74,7 @@ export default defineSuite(FLAGS, async (run, options) => {
       const isMendlog = name !== 'victorialogs';
       const input = isMendlog ? path : await asJson(run, path, workload);
       const server = await (isMendlog
-        ? startMendlog(run, checkouts.get(name) ?? checkout)
+        ? startMendlog(run, checkouts.get(name)?.checkout ?? checkout)
         : startVictoriaLogs(run));
       servers.set(name, server);
       const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
@@ -115,13 +115,12 @@ async function measureLoaded(
     for (const [name, ms] of await timeAlternately(servers, variantsOfQuery))
       series.add(`${label}, ms`, name, ms);
   }
-  for (const [name, server] of servers) {
+  for (const [name, server] of servers)
     series.add(
       `${QUERIES_AT_ONCE} queries at once, anonymous MB`,
       name,
       await peakMegabytes(server, variants),
     );
-  }
 }
 
 /** Times a lookup, a histogram and a range as the first queries of each server. */

@@ -3,7 +3,7 @@ import type { Run } from '../harness/run.ts';
 import { defineSuite } from '../harness/suite.ts';
 import { type Cell, formatCell, printTable, type Row } from '../harness/table.ts';
 import { type Timing, timingRow } from '../harness/time-calls.ts';
-import { loaded } from '../repair/busy-partitions.ts';
+import { BusyPartitions } from '../repair/busy-partitions.ts';
 import { countOverheads } from '../repair/overheads.ts';
 import { measureLosses } from '../repair/silent-losses.ts';
 import { ratesOfPaths } from './api.ts';
@@ -21,6 +21,7 @@ interface Target {
 }
 
 const WRITES = atLeast(10_000);
+const UNDER_5: Target = { text: 'under 5', isMet: (ms) => ms < 5 };
 
 export default defineSuite({}, async (run) => {
   const { seconds, records, hints, partitions, perSecond } = run.isSmoke ? SMOKE : FULL;
@@ -40,27 +41,17 @@ export default defineSuite({}, async (run) => {
   const { disk, cpu, network } = await countOverheads(run, { partitions, perSecond, seconds: 2.5 * seconds });
   const figureOf = (name: string, column: string): Cell =>
     timingRow(timings.find((timing) => timing.name === name) as Timing).figures[column];
+  const p99Of = (name: string): Cell => figureOf(name, 'p99 ms');
+  const comparisonMs = (name: string): Cell => figureOf(`Merkle comparison, ${name}`, 'median ms');
   printTable('Values of 200 to 256 bytes; three local nodes at QUORUM:', [
     row('writes a second, client', WRITES, figureOf('quorum write, 1,024 in flight', 'records/s')),
     row('writes a second, single REST requests to a gateway', WRITES, restWrites),
     row('writes a second, single tRPC mutations to a gateway', WRITES, mutations),
     row('reads by ID a second, in a large JSON log', undefined, largeLogReads),
-    row(
-      'get with read repair, p99 in ms',
-      { text: 'under 5', isMet: (ms) => ms < 5 },
-      figureOf('get with read repair', 'p99 ms'),
-    ),
-    row('get without it, p99 in ms', undefined, figureOf('get, replicas in sync', 'p99 ms')),
-    row(
-      'comparing 1 GB, 1 difference, ms',
-      undefined,
-      figureOf('Merkle comparison, 1 difference', 'median ms'),
-    ),
-    row(
-      'the same, 1,000 scattered, ms',
-      undefined,
-      figureOf('Merkle comparison, 1,000 scattered', 'median ms'),
-    ),
+    row('get with read repair, p99 in ms', UNDER_5, p99Of('get with read repair')),
+    row('get without it, p99 in ms', undefined, p99Of('get, replicas in sync')),
+    row('comparing 1 GB, 1 difference, ms', undefined, comparisonMs('1 difference')),
+    row('the same, 1,000 scattered, ms', undefined, comparisonMs('1,000 scattered')),
     row('hints replayed a second', atLeast(10_000), figureOf('hint replay beside 100 gets/s', 'records/s')),
     row('detection of a loss, seconds', atMost(5), detected),
     row('disk overhead, %', atMost(15), 100 * disk),
@@ -70,8 +61,8 @@ export default defineSuite({}, async (run) => {
 });
 
 async function detectLosses(run: Run, partitions: number): Promise<Row['figures']> {
-  await using cluster = await loaded(await run.startNodes(), partitions, 'appends');
-  return (await measureLosses(run, cluster, 0)).figures;
+  await using busy = await new BusyPartitions(await run.startNodes(), partitions, 'appends').fill();
+  return (await measureLosses(run, busy, 0)).figures;
 }
 
 function atLeast(min: number): Target {

@@ -7,7 +7,7 @@ import type { Run } from '../harness/run.ts';
 import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 import { formatCell, printTable } from '../harness/table.ts';
 import { type Timing, timeCalls, timingRow } from '../harness/time-calls.ts';
-import { writeInBatches } from '../load/bulk-writes.ts';
+import { putKeys } from '../load/bulk-writes.ts';
 import { modifyRates, putRates } from '../load/conditional-puts.ts';
 import { appendRates, idleCpu, keyBytes, mixedLevels } from '../load/ordinary-calls.ts';
 
@@ -36,17 +36,19 @@ async function printOrdinary(run: Run, options: Duration): Promise<void> {
   printTable('Random values of 256 bytes:', (await timeQuorum(run, options)).map(timingRow));
   run.progress('Measuring other kinds of load ...');
   const { seconds } = options;
-  const figures = [
+  const figures = {
     ...(await appendRates(run, seconds)),
     ...(await keyBytes(run, run.isSmoke ? 100 : 100_000)),
     ...(await mixedLevels(run, seconds)),
     ...(await idleCpu(run, 10, 3 * seconds)),
     ...(await idleCpu(run, run.isSmoke ? 20 : 5000, 3 * seconds)),
-  ];
-  printTable(
-    'JSON events of 200 bytes:',
-    figures.map(([measurement, figure]) => ({ labels: { measurement }, samples: 1, figures: { figure } })),
-  );
+  };
+  const rows = Object.entries(figures).map(([measurement, figure]) => ({
+    labels: { measurement },
+    samples: 1,
+    figures: { figure },
+  }));
+  printTable('JSON events of 200 bytes:', rows);
 }
 
 export async function timeQuorum(run: Run, { seconds }: Duration): Promise<Timing[]> {
@@ -57,12 +59,7 @@ export async function timeQuorum(run: Run, { seconds }: Duration): Promise<Timin
   const keyed = client.partition('keys', { codec: bytesCodec });
   const keys = run.isSmoke ? 100 : 10_000;
   const value = randomValues(256);
-  await writeInBatches(keys, (numbers) =>
-    keyed.putMany(
-      numbers.map((n) => [`key-${n}`, value()]),
-      { consistency: 'ALL' },
-    ),
-  );
+  await putKeys(keyed, keys, value);
   const operations = {
     async write(): Promise<void> {
       await log.append(value());

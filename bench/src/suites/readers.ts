@@ -113,7 +113,7 @@ export default defineSuite(FLAGS, async (run, options) => {
     if (options.only?.test(label) === false) continue;
     run.progress(`${label} ...`);
     for (let round = 0; round < options.rounds; round++)
-      for (const [heading, checkout] of checkouts) {
+      for (const [heading, { checkout }] of checkouts) {
         await using nodes = await run.startNodes({ checkout });
         await using client = (await importMendlog(checkout)).createClient({
           nodes: nodes.urls,

@@ -1,10 +1,10 @@
 /** Wipes one of three nodes under a light load, and times its recovery from the others. */
 import { bytesCodec, createClient } from '@mendlog/client';
-import { checkoutsWith } from '../cluster/checkout.ts';
+import { type Build, checkoutsWith } from '../cluster/checkout.ts';
 import { metricSum, untilMetric } from '../cluster/gauges.ts';
 import { CHECKOUT, COUNT, flag, optional, PATH } from '../harness/flags.ts';
 import type { Run } from '../harness/run.ts';
-import { Series } from '../harness/series.ts';
+import { type Figures, Series } from '../harness/series.ts';
 import { quantile } from '../harness/statistics.ts';
 import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 import { printTable } from '../harness/table.ts';
@@ -23,21 +23,19 @@ const FLAGS = {
 };
 
 export default defineSuite(FLAGS, async (run, options) => {
-  const checkouts = checkoutsWith(options.beside);
+  const checkouts = checkoutsWith(options.beside, options.profile);
   const series = new Series([...checkouts.keys()]);
-  for (const [name, checkout] of checkouts)
-    for (const [measurement, figure] of Object.entries(await recover(run, checkout, options)))
-      series.add(measurement, name, figure);
+  for (const [name, build] of checkouts) series.addAll(name, await recover(run, build, options));
   printTable(`${options.partitions} partitions of ${options.records} records:`, series.rows());
 });
 
 async function recover(
   run: Run,
-  checkout: string,
-  { partitions, records, beside, profile }: OptionsOf<typeof FLAGS>,
-): Promise<Record<string, number>> {
+  build: Build,
+  { partitions, records }: OptionsOf<typeof FLAGS>,
+): Promise<Figures> {
   const { signal } = run;
-  await using nodes = await run.startNodes({ checkout, profiles: checkout === beside ? undefined : profile });
+  await using nodes = await run.startNodes(build);
   await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
   for (let i = 0; i < partitions; i++) {
     const partition = client.partition(`bench-${i}`, { codec: bytesCodec });

@@ -36,23 +36,12 @@ export default defineSuite(FLAGS, async (run, { only, records, rounds, idle, fil
   for (const workload of workloads) {
     run.progress(`${workload} ...`);
     for (let round = 0; round < rounds; round++)
-      for (const [name, checkout] of checkouts) {
-        const trial: TrialOptions = {
-          checkout,
-          workload,
-          records,
-          log,
-          idleSeconds: idle,
-          dataDir: run.folder(),
-        };
-        const { stdout } = await promisify(execFile)(
-          process.execPath,
-          [TRIAL_PROCESS, JSON.stringify(trial)],
-          {
-            signal: run.signal,
-          },
-        );
-        rmSync(trial.dataDir, { recursive: true });
+      for (const [name, { checkout }] of checkouts) {
+        const dataDir = run.folder();
+        const trial: TrialOptions = { checkout, workload, records, log, idleSeconds: idle, dataDir };
+        const args = [TRIAL_PROCESS, JSON.stringify(trial)];
+        const { stdout } = await promisify(execFile)(process.execPath, args, { signal: run.signal });
+        rmSync(dataDir, { recursive: true });
         for (const [measurement, figure] of Object.entries<number | null>(JSON.parse(stdout)))
           series.add(`${workload}: ${measurement}`, name, figure ?? Number.NaN);
       }

@@ -47,20 +47,14 @@ async function measure(run: Run, kind: Kind, { viewers, seconds }: { viewers: nu
   const [without, megabytes] = [await idleMsPerSecond(), megabytesOf(pid, 'RssAnon')];
 
   let events = 0;
+  const onError = (why: Error): void => run.stopping.abort(why);
   using open = new DisposableStack();
   const until = async (count: number): Promise<void> => {
     while (events < count) await run.pause(5);
   };
   for (let i = 0; i < viewers; i++) {
     await until(i - OPENING_MAX);
-    open.defer(
-      view(
-        url,
-        kind,
-        () => events++,
-        (why) => run.stopping.abort(why),
-      ),
-    );
+    open.defer(view(url, kind, () => events++, onError));
   }
   await until(viewers);
   const [idle, addedMegabytes] = [await idleMsPerSecond(), megabytesOf(pid, 'RssAnon') - megabytes];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { updateOwnKeys } from '../../load/own-keys.ts';
 import { fromNpm, inKit, pinned } from '../kits.ts';
-import { HOST, type Site, type System } from '../system.ts';
+import { HOST, roundRobin, type Site, type System } from '../system.ts';
 
 interface Etcd3 {
   Etcd3: new (
@@ -32,11 +32,7 @@ export const etcd: System = {
   async start(site) {
     // The leader stays, even while other systems take the cores.
     const listens = await startEtcd(site, ['--election-timeout=5000']);
-    return site.processes.until(async () => {
-      const leads = await Promise.all(listens.map(isLeader));
-      if (!leads.includes(true)) throw new Error('there is no leader');
-      return listens.filter((_, i) => leads[i]);
-    });
+    return [roundRobin(listens, await site.processes.until(() => leaderOf(listens)))];
   },
 
   async connect({ addresses }, nextValue) {
@@ -85,7 +81,14 @@ export async function startEtcd(
   return listens;
 }
 
-export async function isLeader(url: string): Promise<boolean> {
+/** Resolves to the number of the server that leads. */
+export async function leaderOf(urls: readonly string[]): Promise<number> {
+  const leader = (await Promise.all(urls.map(isLeader))).indexOf(true);
+  if (leader < 0) throw new Error('there is no leader');
+  return leader;
+}
+
+async function isLeader(url: string): Promise<boolean> {
   const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(2000) });
   return /^etcd_server_is_leader 1$/m.test(await response.text());
 }

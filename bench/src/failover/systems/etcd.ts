@@ -1,22 +1,17 @@
 import { roundRobin } from '../../comparison/system.ts';
-import { isLeader, startEtcd, etcd as system } from '../../comparison/systems/etcd.ts';
+import { leaderOf, startEtcd, etcd as system } from '../../comparison/systems/etcd.ts';
 import { type Contender, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.ts';
 
 export const etcd: Contender = {
   system,
   client: `HTTP requests to each server in turn, timeout ${WRITE_TIMEOUT_MS} ms`,
   noHungDisk: WRITTEN_IN_GO,
+  leader: leaderOf,
 
   async start(site) {
     const urls = await startEtcd(site);
-    await site.processes.until(() => this.leader(urls));
+    await site.processes.until(() => leaderOf(urls));
     return urls;
-  },
-
-  async leader(urls) {
-    const leader = (await Promise.all(urls.map(isLeader))).indexOf(true);
-    if (leader < 0) throw new Error('there is no leader');
-    return leader;
   },
 
   async connect(urls, nextValue) {

@@ -1,28 +1,24 @@
 /** Planted bugs that bring an erased record back, or leave its bytes on a drive. */
-import type { Mutation } from './mutation.ts';
+import { foundBy, type Mutation } from './mutation.ts';
 
 export const ERASURE_MUTATIONS: readonly Mutation[] = [
-  {
-    name: 'last-attempt-outranks-eraser',
-    breaks: 'a late append may have the attempt number of erasers',
-    change: { statement: '' },
-    simulation: 'erasure',
-    invariants: ['I30'],
-  },
-  {
-    name: 'keyless-eraser-not-looked-up',
-    breaks: 'a quorum read ignores the eraser of a record without a key',
-    change: { value: 'undefined' },
-    simulation: 'erasure',
-    invariants: ['I30'],
-  },
-  {
-    name: 'keyless-victim-taken-back',
-    breaks: 'a store accepts a record without a key although it has its eraser',
-    change: { condition: 'false' },
-    simulation: 'erasure',
-    invariants: ['I30'],
-  },
+  ...foundBy({ simulation: 'erasure', invariants: ['I30'] }, [
+    {
+      name: 'last-attempt-outranks-eraser',
+      breaks: 'a late append may have the attempt number of erasers',
+      change: { statement: '' },
+    },
+    {
+      name: 'keyless-eraser-not-looked-up',
+      breaks: 'a quorum read ignores the eraser of a record without a key',
+      change: { value: 'undefined' },
+    },
+    {
+      name: 'keyless-victim-taken-back',
+      breaks: 'a store accepts a record without a key although it has its eraser',
+      change: { condition: 'false' },
+    },
+  ]),
   {
     name: 'erased-on-one-replica',
     breaks: 'an erase is acknowledged by one replica',
@@ -51,46 +47,36 @@ export const ERASURE_MUTATIONS: readonly Mutation[] = [
     script: 'a wipe zeros no commit that a checkpoint lacks',
     invariants: ['I22'],
   },
-  {
-    name: 'wipe-skips-trims',
-    breaks: 'a wipe does not wait for trims to end',
-    change: { statement: '' },
-    simulation: 'wipes',
-    invariants: ['I31'],
-  },
-  {
-    name: 'wipe-skips-blocks',
-    breaks: 'a wipe does not rewrite blocks',
-    change: { statement: '' },
-    simulation: 'wipes',
-    invariants: ['I31'],
-  },
-  {
-    name: 'wipe-skips-files',
-    breaks: 'a wipe does not compact files',
-    change: { statement: '' },
-    simulation: 'wipes',
-    invariants: ['I31'],
-  },
-  {
-    name: 'wipe-skips-database',
-    breaks: 'a wipe does not copy the database',
-    change: { statement: '' },
-    simulation: 'wipes',
-    invariants: ['I31'],
-  },
-  {
-    name: 'wipe-skips-journal',
-    breaks: 'a wipe does not zero the journal',
-    change: { statement: '' },
-    simulation: 'wipes',
-    invariants: ['I31'],
-  },
-  {
-    name: 'wipe-not-flushed',
-    breaks: 'a power cut can bring back the files that a wipe has deleted',
-    change: { statement: '' },
-    simulation: 'wipes',
-    invariants: ['I31'],
-  },
+  ...foundBy({ simulation: 'wipes', invariants: ['I31'] }, [
+    {
+      name: 'wipe-skips-trims',
+      breaks: 'a wipe does not wait for trims to end',
+      change: { statement: '' },
+    },
+    {
+      name: 'wipe-skips-blocks',
+      breaks: 'a wipe does not rewrite blocks',
+      change: { statement: '' },
+    },
+    {
+      name: 'wipe-skips-files',
+      breaks: 'a wipe does not compact files',
+      change: { statement: '' },
+    },
+    {
+      name: 'wipe-skips-database',
+      breaks: 'a wipe does not copy the database',
+      change: { statement: '' },
+    },
+    {
+      name: 'wipe-skips-journal',
+      breaks: 'a wipe does not zero the journal',
+      change: { statement: '' },
+    },
+    {
+      name: 'wipe-not-flushed',
+      breaks: 'a power cut can bring back the files that a wipe has deleted',
+      change: { statement: '' },
+    },
+  ]),
 ];

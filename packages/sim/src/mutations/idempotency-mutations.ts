@@ -1,8 +1,10 @@
 /** Planted bugs that give one idempotency key two records or two versions. */
-import type { Mutation } from './mutation.ts';
+import { foundBy, type Mutation } from './mutation.ts';
 import { twoCoordinators } from './needs.ts';
 
-const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script' | 'needs'>[] = [
+const FINDER = { simulation: 'idempotency', invariants: ['I25'] } as const;
+
+export const IDEMPOTENCY_MUTATIONS: readonly Mutation[] = foundBy(FINDER, [
   {
     name: 'ballot-forgets-state',
     breaks: 'a node takes over an idempotency key without reading its state',
@@ -58,10 +60,4 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script' | 'n
     change: { value: 'last' },
     script: 'a late first attempt with an idempotency key does not replace the acknowledged record',
   },
-];
-
-export const IDEMPOTENCY_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({
-  ...bug,
-  simulation: 'idempotency',
-  invariants: ['I25'],
-}));
+]);

@@ -2,7 +2,7 @@
 
 import { ERASURE_MUTATIONS } from './erasure-mutations.ts';
 import { IDEMPOTENCY_MUTATIONS } from './idempotency-mutations.ts';
-import type { Mutation } from './mutation.ts';
+import { foundBy, type Mutation } from './mutation.ts';
 import {
   all,
   busy,
@@ -343,20 +343,18 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I3'],
     needs: all(busy, scans),
   },
-  {
-    name: 'scan-repair-skipped',
-    breaks: 'a scan does not repair the replicas that lack its records',
-    change: { value: 'NOTHING' },
-    script: 'a scan responds only when a quorum has its records',
-    invariants: ['I4'],
-  },
-  {
-    name: 'scan-repair-not-awaited',
-    breaks: 'a scan responds before its repair is stored',
-    change: { value: 'false' },
-    script: 'a scan responds only when a quorum has its records',
-    invariants: ['I4'],
-  },
+  ...foundBy({ script: 'a scan responds only when a quorum has its records', invariants: ['I4'] }, [
+    {
+      name: 'scan-repair-skipped',
+      breaks: 'a scan does not repair the replicas that lack its records',
+      change: { value: 'NOTHING' },
+    },
+    {
+      name: 'scan-repair-not-awaited',
+      breaks: 'a scan responds before its repair is stored',
+      change: { value: 'false' },
+    },
+  ]),
   {
     name: 'scan-ends-with-its-page',
     breaks: 'a truncated page counts as the whole range',
@@ -480,29 +478,31 @@ export const MUTATIONS: readonly Mutation[] = [
     script: 'a replica serves no read for a coordinator that has missed a new replication factor',
     invariants: ['I3', 'I11'],
   },
-  {
-    name: 'tombstones-retained',
-    breaks: 'retention counts tombstones as live records',
-    change: { value: 'all' },
-    simulation: 'retention',
-    invariants: ['I12'],
-  },
-  {
-    name: 'leader-not-synced',
-    breaks: 'retention judges by the records of the leader alone',
-    change: { value: "{ need: 'tombstones' }" },
-    simulation: 'retention',
-    invariants: ['I12'],
-    needs: twoCoordinators,
-  },
-  {
-    name: 'latest-clock-believed',
-    breaks: 'records expire as soon as one clock says so',
-    change: { value: 'Math.max(...trusted.values())' },
-    simulation: 'retention',
-    invariants: ['I12'],
-    needs: wrongClocks,
-  },
+  ...foundBy({ simulation: 'retention', invariants: ['I12'] }, [
+    {
+      name: 'tombstones-retained',
+      breaks: 'retention counts tombstones as live records',
+      change: { value: 'all' },
+    },
+    {
+      name: 'leader-not-synced',
+      breaks: 'retention judges by the records of the leader alone',
+      change: { value: "{ need: 'tombstones' }" },
+      needs: twoCoordinators,
+    },
+    {
+      name: 'latest-clock-believed',
+      breaks: 'records expire as soon as one clock says so',
+      change: { value: 'Math.max(...trusted.values())' },
+      needs: wrongClocks,
+    },
+    {
+      name: 'corrupt-record-not-counted',
+      breaks: 'retention trims a live record in place of a corrupt one',
+      change: { condition: 'false' },
+      needs: all(busy, faults('corrupt records')),
+    },
+  ]),
   {
     name: 'stamped-before-compared',
     breaks: 'a node that has just started stamps records with its own clock',
@@ -565,14 +565,6 @@ export const MUTATIONS: readonly Mutation[] = [
     change: { value: '[]' },
     script: 'a page of keys ends where the shortest scan of a replica ends',
     invariants: ['I21'],
-  },
-  {
-    name: 'corrupt-record-not-counted',
-    breaks: 'retention trims a live record in place of a corrupt one',
-    change: { condition: 'false' },
-    simulation: 'retention',
-    invariants: ['I12'],
-    needs: all(busy, faults('corrupt records')),
   },
   {
     name: 'watermark-before-removal',
@@ -715,27 +707,25 @@ export const MUTATIONS: readonly Mutation[] = [
     script: 'settling does not take an earlier attempt for one that is hidden',
     invariants: ['I9'],
   },
-  {
-    name: 'search-not-confirmed',
-    breaks: 'a search trusts the replica that filters, whatever the digests of the others',
-    change: { value: 'true' },
-    simulation: 'search',
-    invariants: ['I19'],
-  },
+  ...foundBy({ simulation: 'search', invariants: ['I19'] }, [
+    {
+      name: 'search-not-confirmed',
+      breaks: 'a search trusts the replica that filters, whatever the digests of the others',
+      change: { value: 'true' },
+    },
+    {
+      name: 'search-skips-corrupt-records',
+      breaks: 'a replica confirms a segment of which it could not read every record',
+      change: { value: 'isIntact' },
+      needs: faults('corrupt records'),
+    },
+  ]),
   {
     name: 'trimmed-row-not-compared',
     breaks: 'a search trusts one replica for a segment that is partly trimmed',
     change: { find: 'isAgreed && (first > trimmedTo || isClean)', replace: 'isAgreed || first <= trimmedTo' },
     script: 'a search finds a record that one replica lacks in a partly trimmed segment',
     invariants: ['I19'],
-  },
-  {
-    name: 'search-skips-corrupt-records',
-    breaks: 'a replica confirms a segment of which it could not read every record',
-    change: { value: 'isIntact' },
-    simulation: 'search',
-    invariants: ['I19'],
-    needs: faults('corrupt records'),
   },
   {
     name: 'columns-searched-beyond-their-range',
@@ -786,22 +776,20 @@ export const MUTATIONS: readonly Mutation[] = [
     script: 'a node that waits to be added founds no cluster, and can replace a lost one',
     invariants: ['I1', 'I16', 'I20'],
   },
-  {
-    name: 'purge-without-fence',
-    breaks: 'a new replica follows a purge whose fence it never had',
-    change: { condition: 'false' },
-    simulation: 'members',
-    invariants: ['I1', 'I13', 'I20'],
-    needs: all(purges, noLoss, manyKeys),
-  },
-  {
-    name: 'joiner-claims-watermark',
-    breaks: 'a new replica has the purge watermark of its source before it has the records',
-    change: { statement: '$& await store.purge(partition, there.purgedTo);' },
-    simulation: 'members',
-    invariants: ['I1', 'I13', 'I20'],
-    needs: all(purges, manyKeys),
-  },
+  ...foundBy({ simulation: 'members', invariants: ['I1', 'I13', 'I20'] }, [
+    {
+      name: 'purge-without-fence',
+      breaks: 'a new replica follows a purge whose fence it never had',
+      change: { condition: 'false' },
+      needs: all(purges, noLoss, manyKeys),
+    },
+    {
+      name: 'joiner-claims-watermark',
+      breaks: 'a new replica has the purge watermark of its source before it has the records',
+      change: { statement: '$& await store.purge(partition, there.purgedTo);' },
+      needs: all(purges, manyKeys),
+    },
+  ]),
   {
     name: 'leftovers-kept',
     breaks: 'a former replica keeps its records and its fence',

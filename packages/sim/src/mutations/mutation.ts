@@ -28,3 +28,11 @@ export interface Mutation {
   /** Whether a scenario is likely to show the bug. The search skips the seeds of other scenarios. */
   readonly needs?: (scenario: Scenario) => boolean;
 }
+
+/** Gives several bugs the script or simulation, and the invariants, that find them. */
+export function foundBy(
+  finder: Pick<Mutation, 'script' | 'simulation' | 'invariants'>,
+  bugs: readonly Omit<Mutation, 'simulation' | 'invariants'>[],
+): Mutation[] {
+  return bugs.map((bug) => ({ ...finder, ...bug }));
+}

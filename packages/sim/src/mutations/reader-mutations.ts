@@ -1,5 +1,5 @@
 /** Planted bugs in tails and consumers. */
-import type { Mutation } from './mutation.ts';
+import { foundBy, type Mutation } from './mutation.ts';
 
 export const READER_MUTATIONS: readonly Mutation[] = [
   {
@@ -81,27 +81,23 @@ export const READER_MUTATIONS: readonly Mutation[] = [
     script: 'a tail that returns to a replica gets the record that only this one had',
     invariants: ['I14'],
   },
-  {
-    name: 'cursor-of-replaced-store',
-    breaks: 'a tail resumes on a replaced store with its place in the old one',
-    change: { value: 'places[0]' },
-    script: 'a tail whose stores are all replaced skips nothing',
-    invariants: ['I14'],
-  },
-  {
-    name: 'no-time-fallback',
-    breaks: 'a cursor without a store resumes at its counter, not at its time',
-    change: { statement: '' },
-    script: 'a tail whose stores are all replaced skips nothing',
-    invariants: ['I14'],
-  },
-  {
-    name: 'time-from-majority',
-    breaks: "a cursor's time advances although a replica has not answered",
-    change: { find: 'Math.min', replace: 'Math.max' },
-    script: 'a tail whose stores are all replaced skips nothing',
-    invariants: ['I14'],
-  },
+  ...foundBy({ script: 'a tail whose stores are all replaced skips nothing', invariants: ['I14'] }, [
+    {
+      name: 'cursor-of-replaced-store',
+      breaks: 'a tail resumes on a replaced store with its place in the old one',
+      change: { value: 'places[0]' },
+    },
+    {
+      name: 'no-time-fallback',
+      breaks: 'a cursor without a store resumes at its counter, not at its time',
+      change: { statement: '' },
+    },
+    {
+      name: 'time-from-majority',
+      breaks: "a cursor's time advances although a replica has not answered",
+      change: { find: 'Math.min', replace: 'Math.max' },
+    },
+  ]),
   {
     name: 'trim-is-no-gap',
     breaks: 'a reader is not told of a trim above its cursor',
@@ -175,34 +171,46 @@ export const READER_MUTATIONS: readonly Mutation[] = [
     script: 'the partition of a worker that has stopped goes to another',
     invariants: ['I21'],
   },
-  {
-    name: 'sweep-by-head',
-    breaks: 'a sweep compares heads, and so misses a late record',
-    change: { find: 'found[i]?.state !== change.state', replace: '(found[i]?.position ?? 0) < change.head' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'emptied-partitions-unlisted',
-    breaks: 'a sweep leaves out the partitions that a trim has emptied',
-    change: { find: '({ head }) => head > 0', replace: '({ records }) => records > 0' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'new-partition-starts-at-trim',
-    breaks: 'a trim of a partition that is newer than its consumer is not reported',
-    change: { find: 'startsAfter: 0', replace: 'startsAfter: undefined' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'concurrency-ignored',
-    breaks: 'a worker starts all the turns that it has taken ahead',
-    change: { condition: 'this.signal.aborted' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
+  ...foundBy({ simulation: 'groups', invariants: ['I29'] }, [
+    {
+      name: 'sweep-by-head',
+      breaks: 'a sweep compares heads, and so misses a late record',
+      change: {
+        find: 'found[i]?.state !== change.state',
+        replace: '(found[i]?.position ?? 0) < change.head',
+      },
+    },
+    {
+      name: 'emptied-partitions-unlisted',
+      breaks: 'a sweep leaves out the partitions that a trim has emptied',
+      change: { find: '({ head }) => head > 0', replace: '({ records }) => records > 0' },
+    },
+    {
+      name: 'new-partition-starts-at-trim',
+      breaks: 'a trim of a partition that is newer than its consumer is not reported',
+      change: { find: 'startsAfter: 0', replace: 'startsAfter: undefined' },
+    },
+    {
+      name: 'concurrency-ignored',
+      breaks: 'a worker starts all the turns that it has taken ahead',
+      change: { condition: 'this.signal.aborted' },
+    },
+    {
+      name: 'lease-without-vote',
+      breaks: 'a coordinator grants a lease without the votes of a majority',
+      change: { value: 'true' },
+    },
+    {
+      name: 'renewal-elsewhere-ignored',
+      breaks: 'a coordinator replaces an owner that renews its lease at another',
+      change: { condition: 'false' },
+    },
+    {
+      name: 'attempts-forgotten',
+      breaks: 'each turn counts failed attempts from zero',
+      change: { condition: 'true' },
+    },
+  ]),
   {
     name: 'delivered-runs-ignored',
     breaks: 'a reader repeats its backlog at another replica',
@@ -217,39 +225,16 @@ export const READER_MUTATIONS: readonly Mutation[] = [
     script: 'a batch that a stopping consumer has not handled goes to the next process',
     invariants: ['I21'],
   },
-  {
-    name: 'lease-without-vote',
-    breaks: 'a coordinator grants a lease without the votes of a majority',
-    change: { value: 'true' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'renewal-elsewhere-ignored',
-    breaks: 'a coordinator replaces an owner that renews its lease at another',
-    change: { condition: 'false' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'attempts-forgotten',
-    breaks: 'each turn counts failed attempts from zero',
-    change: { condition: 'true' },
-    simulation: 'groups',
-    invariants: ['I29'],
-  },
-  {
-    name: 'hold-without-proof',
-    breaks: 'retention asks the replica of the consumer, although that may lack records',
-    change: { condition: 'false' },
-    simulation: 'consumers',
-    invariants: ['I21'],
-  },
-  {
-    name: 'purge-ignores-consumer',
-    breaks: 'tombstones are purged before the consumer has handled them',
-    change: { value: 'Promise.resolve(to)' },
-    simulation: 'consumers',
-    invariants: ['I21'],
-  },
+  ...foundBy({ simulation: 'consumers', invariants: ['I21'] }, [
+    {
+      name: 'hold-without-proof',
+      breaks: 'retention asks the replica of the consumer, although that may lack records',
+      change: { condition: 'false' },
+    },
+    {
+      name: 'purge-ignores-consumer',
+      breaks: 'tombstones are purged before the consumer has handled them',
+      change: { value: 'Promise.resolve(to)' },
+    },
+  ]),
 ];

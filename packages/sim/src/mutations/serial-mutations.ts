@@ -1,5 +1,5 @@
 /** Planted bugs in the owner of a serial partition, and in the client of conditional writes. */
-import type { Mutation } from './mutation.ts';
+import { foundBy, type Mutation } from './mutation.ts';
 import { twoCoordinators, wrongClocks } from './needs.ts';
 
 const RESTAMPED = `await (async (old) => {
@@ -141,34 +141,28 @@ const BUGS: readonly Mutation[] = [
     invariants: ['I1'],
     script: 'a write at ALL that its batch replaces still needs every replica',
   },
-  {
-    name: 'modify-not-repeated',
-    breaks: 'modify() gives up after a lost reply',
-    change: { value: 'await write(put)' },
-    invariants: ['I41'],
-    script: LOST_REPLY,
-  },
-  {
-    name: 'slot-not-read',
-    breaks: 'a new owner does not know which writes of modify() are stored',
-    change: { value: '[undefined, known]' },
-    invariants: ['I41'],
-    script: LOST_REPLY,
-  },
-  {
-    name: 'slots-not-carried',
-    breaks: "the register's state leaves out the keys of modify() that are not yet published",
-    change: { value: '{ ...state, keys }' },
-    invariants: ['I41'],
-    script: LOST_REPLY,
-  },
-  {
-    name: 'slots-not-flushed',
-    breaks: 'an idle owner forgets the keys of modify() that its register has carried',
-    change: { statement: '' },
-    invariants: ['I41'],
-    script: LOST_REPLY,
-  },
+  ...foundBy({ script: LOST_REPLY, invariants: ['I41'] }, [
+    {
+      name: 'modify-not-repeated',
+      breaks: 'modify() gives up after a lost reply',
+      change: { value: 'await write(put)' },
+    },
+    {
+      name: 'slot-not-read',
+      breaks: 'a new owner does not know which writes of modify() are stored',
+      change: { value: '[undefined, known]' },
+    },
+    {
+      name: 'slots-not-carried',
+      breaks: "the register's state leaves out the keys of modify() that are not yet published",
+      change: { value: '{ ...state, keys }' },
+    },
+    {
+      name: 'slots-not-flushed',
+      breaks: 'an idle owner forgets the keys of modify() that its register has carried',
+      change: { statement: '' },
+    },
+  ]),
   {
     name: 'register-in-use-removed',
     breaks: 'the register of a partition that has records is removed',
@@ -225,21 +219,19 @@ const BUGS: readonly Mutation[] = [
     invariants: ['I34'],
     script: 'a restored idempotency key counts only if its write has survived',
   },
-  {
-    name: 'keys-expire-at-trim',
-    breaks: 'a key is found until retention trims it',
-    change: { condition: 'true' },
-    simulation: 'retention',
-    invariants: ['I43'],
-  },
-  {
-    name: 'keys-expire-by-own-clock',
-    breaks: 'a node with a wrong clock lets keys expire early or late',
-    change: { value: 'clocks.commonMs() - (clocks.correctionMs ?? 0) - maxAgeMs' },
-    simulation: 'retention',
-    invariants: ['I43'],
-    needs: wrongClocks,
-  },
+  ...foundBy({ simulation: 'retention', invariants: ['I43'] }, [
+    {
+      name: 'keys-expire-at-trim',
+      breaks: 'a key is found until retention trims it',
+      change: { condition: 'true' },
+    },
+    {
+      name: 'keys-expire-by-own-clock',
+      breaks: 'a node with a wrong clock lets keys expire early or late',
+      change: { value: 'clocks.commonMs() - (clocks.correctionMs ?? 0) - maxAgeMs' },
+      needs: wrongClocks,
+    },
+  ]),
   {
     name: 'conflict-hides-late-send',
     breaks: 'a client reports a conflict while an earlier send of the write can still be stored',

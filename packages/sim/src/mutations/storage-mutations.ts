@@ -1,8 +1,10 @@
 /** Bugs planted in the block store: in the order of flushes, in replay, compaction and deletion. */
 
-import type { Mutation } from './mutation.ts';
+import { foundBy, type Mutation } from './mutation.ts';
 
-const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script'>[] = [
+const FINDER = { simulation: 'storage', invariants: ['I22', 'I8'] } as const;
+
+export const STORAGE_MUTATIONS: readonly Mutation[] = foundBy(FINDER, [
   {
     name: 'checkpoint-sees-later-changes',
     breaks: 'a checkpoint writes changes that came after its journal position',
@@ -129,10 +131,4 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script'>[] =
     change: { statement: '' },
     script: 'a rebuild of the index resumes after a failure, and forgets no trimmed key',
   },
-];
-
-export const STORAGE_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({
-  ...bug,
-  simulation: 'storage',
-  invariants: ['I22', 'I8'],
-}));
+]);

@@ -17,12 +17,11 @@ import {
   type ChangeStep,
   catalogEntryText,
 } from '@mendlog/core/cluster';
-import { majorityOf } from '@mendlog/core/quorum';
 import type { CatalogChangeObserver } from '@mendlog/node/internal';
-import type { Cluster } from '../cluster/cluster.ts';
 import type { Disk } from '../cluster/disk.ts';
 import type { Machine } from '../cluster/machine.ts';
-import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
+import { Monitor, majorityWithout } from './monitor.ts';
+import type { LedgerRecord } from './record-ledger.ts';
 
 /**
  * One proposed change: the content of a catalog entry and its ancestry. It stays the same plan whichever node proposes
@@ -52,19 +51,11 @@ class PartitionLog {
   }
 }
 
-export class CatalogMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
+export class CatalogMonitor extends Monitor {
   readonly #logs = new Map<string, PartitionLog>();
   readonly #versionsOnDisk = new WeakMap<Disk, Map<string, Version>>();
 
-  constructor(cluster: Cluster, ledger: RecordLedger) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
-  }
-
   changing(partition: string): CatalogChangeObserver {
-    const { world } = this.#cluster;
     const log = this.#logOf(partition);
     const earlier = [...log.succeeded];
     const proposed: Plan[] = [];
@@ -72,7 +63,7 @@ export class CatalogMonitor {
     let before: CatalogEntry | undefined;
     let begun: CatalogEntry[] = [];
     const end = (outcome: ChangeOutcome): void => {
-      world.count(`catalog change: ${outcome}`);
+      this.world.count(`catalog change: ${outcome}`);
       if (outcome === 'changed') log.succeeded.push(...proposed.slice(-1));
       if (outcome === 'changed' || outcome === 'unknown') return;
       for (const plan of proposed) plan.proposers.delete(observer);
@@ -108,7 +99,7 @@ export class CatalogMonitor {
       if (order > 0) this.#committed(slot);
     }
     for (const [partition, { sharedBallots }] of this.#logs) {
-      const ballots = this.#cluster.machines.map(({ id, disk }) => ({
+      const ballots = this.cluster.machines.map(({ id, disk }) => ({
         id,
         ballot: ballotOf(disk, partition),
       }));
@@ -123,9 +114,9 @@ export class CatalogMonitor {
   }
 
   inSync(disk: Disk): void {
-    const id = this.#cluster.machines.find((machine) => machine.disk === disk)?.id ?? '';
+    const id = this.cluster.machines.find((machine) => machine.disk === disk)?.id ?? '';
     // A joining store belongs to a new member, which has promised nothing, even if it reuses a former member's ID.
-    if (this.#cluster.membership.move?.stores.includes(disk.meta.storeId))
+    if (this.cluster.membership.move?.stores.includes(disk.meta.storeId))
       for (const { sharedBallots } of this.#logs.values()) sharedBallots.delete(id);
     for (const [partition, { sharedBallots }] of this.#logs)
       if (ballotOf(disk, partition) < (sharedBallots.get(id) ?? 0))
@@ -142,11 +133,11 @@ export class CatalogMonitor {
   reading(machine: Machine, partition: string): () => void {
     const log = this.#logOf(partition);
     const { latest } = log;
-    const known = (): number => this.#cluster.currentReplicasOf(partition, machine).length;
+    const known = (): number => this.cluster.currentReplicasOf(partition, machine).length;
     const entry = machine.disk.contents.catalog.get(partition);
     const isStale =
       latest !== undefined &&
-      known() < this.#cluster.replicasOf(partition, latest.options.replicationFactor).length;
+      known() < this.cluster.replicasOf(partition, latest.options.replicationFactor).length;
     return () => {
       if (isStale && log.latest === latest && machine.disk.contents.catalog.get(partition) === entry)
         this.#violated(
@@ -158,7 +149,7 @@ export class CatalogMonitor {
 
   /** The acknowledged records that no committed drop has removed. */
   recordsOf(partition: string): LedgerRecord[] {
-    return this.#ledger.live(partition, this.#logOf(partition).latest?.floor ?? 0);
+    return this.ledger.live(partition, this.#logOf(partition).latest?.floor ?? 0);
   }
 
   /** Whether any change to this partition's catalog entry has reported success. */
@@ -180,7 +171,7 @@ export class CatalogMonitor {
   /** Why the catalogs have not converged yet; undefined if they have. */
   difference(): string | undefined {
     for (const [partition, { latest }] of this.#logs)
-      for (const { id, disk } of this.#cluster.members) {
+      for (const { id, disk } of this.cluster.members) {
         const slot = disk.contents.catalog.get(partition);
         if (slot?.accepted !== undefined) return `${id} waits for a decision on ${partition}`;
         if ((slot?.version.counter ?? 0) !== (latest?.version.counter ?? 0))
@@ -200,7 +191,7 @@ export class CatalogMonitor {
       const drops: Plan[] = [];
       for (let plan = log.planOf(latest); plan !== undefined; plan = plan.base)
         if (plan.entry.floor > (plan.base?.entry.floor ?? 0)) drops.unshift(plan);
-      for (const { version, requestedMs } of this.#ledger.live(partition, 0)) {
+      for (const { version, requestedMs } of this.ledger.live(partition, 0)) {
         const drop = drops.find(({ entry }) => entry.floor >= version.counter);
         if (drop !== undefined && drop.beganMs < requestedMs)
           this.#violated(
@@ -211,17 +202,14 @@ export class CatalogMonitor {
     }
   }
 
-  /**
-   * Checks that no majority of a partition's replicas lacks an acknowledged record. A recovering replica does not count
-   * as lacking it, because it takes part in no quorum.
-   */
+  /** Checks that no majority of a partition's replicas lacks an acknowledged record. */
   checkPlacement(partition: string): void {
     const { latest } = this.#logOf(partition);
-    if (latest === undefined || this.#cluster.scenario.simulation !== 'partitions') return;
-    const replicas = this.#cluster.replicasOf(partition, latest.options.replicationFactor);
+    if (latest === undefined || this.cluster.scenario.simulation !== 'partitions') return;
+    const replicas = this.cluster.replicasOf(partition, latest.options.replicationFactor);
     for (const record of this.recordsOf(partition)) {
-      const lacking = replicas.filter(({ disk }) => disk.isInSync && !disk.holds(record)).map(({ id }) => id);
-      if (lacking.length >= majorityOf(replicas.length))
+      const lacking = majorityWithout(record, replicas);
+      if (lacking !== undefined)
         this.#violated(
           partition,
           `[${lacking}] lack ${formatVersion(record.version)} under ${entryText(latest)}`,
@@ -241,7 +229,7 @@ export class CatalogMonitor {
     // A change that only settles an undecided entry proposes the current content again.
     const known =
       base !== undefined && contentOf(base.entry) === contentOf(entry) ? base : log.plans.get(key);
-    const plan = known ?? { entry, base, beganMs: this.#cluster.world.scheduler.nowMs, proposers: new Set() };
+    const plan = known ?? { entry, base, beganMs: this.world.scheduler.nowMs, proposers: new Set() };
     log.plans.set(key, plan);
     log.planByVersion.set(formatVersion(entry.version), plan);
     return plan;
@@ -251,7 +239,7 @@ export class CatalogMonitor {
     const log = this.#logOf(entry.partition);
     const sources = begun.filter((one) => contentOf(one) === contentOf(entry));
     const plan = log.planOf(sources.sort((a, b) => compareVersions(a.version, b.version)).at(-1));
-    this.#cluster.world.count('change completed by another');
+    this.world.count('change completed by another');
     if (plan === undefined) this.#violated(entry.partition, `nobody has proposed ${entryText(entry)}`);
     else log.planByVersion.set(formatVersion(entry.version), plan);
   }
@@ -290,7 +278,7 @@ export class CatalogMonitor {
   }
 
   #violated(partition: string, message: string): void {
-    this.#cluster.world.violated('I11', `${partition}: ${message}`, partition);
+    this.world.violated('I11', `${partition}: ${message}`, partition);
   }
 }
 

@@ -13,15 +13,12 @@ import { idsOf, type Membership } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import type { NodeHandlers } from '@mendlog/node/internal';
-import type { Cluster } from '../cluster/cluster.ts';
 import { type Disk, recordName } from '../cluster/disk.ts';
 import type { Machine } from '../cluster/machine.ts';
 import { kindOfPartition, losesData } from '../scenario.ts';
-import type { RecordLedger } from './record-ledger.ts';
+import { Monitor, majorityWithout } from './monitor.ts';
 
-export class MembershipMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
+export class MembershipMonitor extends Monitor {
   readonly #epochs = new Map<number, string>();
   /** The voting members of each past epoch. */
   readonly #voters = new Map<number, readonly string[]>();
@@ -29,13 +26,8 @@ export class MembershipMonitor {
   readonly #acceptors = new Map<string, Set<string>>();
   #jointMs = 0;
 
-  constructor(cluster: Cluster, ledger: RecordLedger) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
-  }
-
   adopted(membership: Membership): void {
-    const cluster = this.#cluster;
+    const { cluster } = this;
     const { world, scenario } = cluster;
     const { epoch, move, ended } = membership;
     this.#chosen(membership);
@@ -61,7 +53,7 @@ export class MembershipMonitor {
   flushed(disk: Disk, { accepted }: MembershipNote): void {
     if (accepted === undefined) return;
     const { value, ballot } = accepted;
-    const { membership, machines } = this.#cluster;
+    const { membership, machines } = this.cluster;
     const voters = this.#voters.get(value.epoch - 1) ?? idsOf(membership.roster);
     const round = `${value.epoch} ${formatVersion(ballot)}`;
     const acceptors = this.#acceptors.getOrInsertComputed(round, () => new Set());
@@ -74,7 +66,7 @@ export class MembershipMonitor {
    * delays some read repairs during a move, since few would race with a barrier by chance.
    */
   serving({ id, process }: Machine, peer: NodeHandlers['peer']): void {
-    const { world } = this.#cluster;
+    const { world } = this.cluster;
     const { barrier, store } = peer;
     const epochOf = (input: object): number => Reflect.get(input, 'epoch') ?? 0;
     let passed = { epoch: 0, atMs: 0 };
@@ -86,7 +78,7 @@ export class MembershipMonitor {
     const watchedStore: typeof store = async (input, caller) => {
       if (
         input.source === 'repair' &&
-        this.#cluster.membership.move &&
+        this.cluster.membership.move &&
         world.randomOf('late repairs').chance(0.3)
       )
         await process?.pause(world.randomOf('late repairs').below(600));
@@ -104,7 +96,7 @@ export class MembershipMonitor {
   #chosen(membership: Membership): void {
     const [{ epoch }, text] = [membership, textOf(membership)];
     const known = this.#epochs.get(epoch) ?? text;
-    if (known !== text) this.#cluster.world.violated('I20', `epoch ${epoch} is both ${known} and ${text}`);
+    if (known !== text) this.world.violated('I20', `epoch ${epoch} is both ${known} and ${text}`);
     this.#epochs.set(epoch, known);
   }
 
@@ -113,37 +105,30 @@ export class MembershipMonitor {
    * lost or corrupt, because only a majority is then guaranteed to have them.
    */
   #checkCopied(partition: string): void {
-    const { scenario, world } = this.#cluster;
+    const { scenario, world } = this.cluster;
     const mayLose = losesData(scenario) || scenario.faultKinds.includes('corrupt records');
     if (mayLose || kindOfPartition(partition) !== 'strict') return;
-    for (const record of this.#ledger.live(partition, 0))
-      for (const { id, disk } of this.#cluster.replicasOf(partition))
+    for (const record of this.ledger.live(partition, 0))
+      for (const { id, disk } of this.cluster.replicasOf(partition))
         if (record.acknowledgedMs < this.#jointMs && !disk.holds(record))
           world.violated('I20', `${id} has not copied ${recordName(record)}`, partition);
   }
 
-  /**
-   * Checks that no majority of a partition's replicas lacks an acknowledged record. A recovering replica does not count
-   * as lacking it, because it takes part in no quorum.
-   */
+  /** Checks that no majority of a partition's replicas lacks an acknowledged record. */
   checkPlacement(partition: string): void {
-    if (this.#cluster.membership.epoch === 0 || kindOfPartition(partition) !== 'strict') return;
-    const replicas = this.#cluster.replicasOf(partition);
-    for (const record of this.#ledger.live(partition, 0)) {
-      const lacking = replicas.filter(({ disk }) => disk.isInSync && !disk.holds(record)).map(({ id }) => id);
-      if (lacking.length < majorityOf(replicas.length)) continue;
-      const where = `in epoch ${this.#cluster.membership.epoch}`;
-      this.#cluster.world.violated(
-        'I20',
-        `[${lacking}] lack ${partition}/${formatVersion(record.version)} ${where}`,
-        partition,
-      );
+    if (this.cluster.membership.epoch === 0 || kindOfPartition(partition) !== 'strict') return;
+    const replicas = this.cluster.replicasOf(partition);
+    for (const record of this.ledger.live(partition, 0)) {
+      const lacking = majorityWithout(record, replicas);
+      if (lacking === undefined) continue;
+      const where = `in epoch ${this.cluster.membership.epoch}`;
+      this.world.violated('I20', `[${lacking}] lack ${recordName(record)} ${where}`, partition);
     }
   }
 
   /** Why the last membership change has not finished on every node yet; undefined if it has. */
   difference(): string | undefined {
-    const { membership, members, scenario } = this.#cluster;
+    const { membership, members, scenario } = this.cluster;
     if (membership.move !== undefined) return `a move is still in phase ${membership.move.phase}`;
     for (const machine of members) {
       const { id, disk } = machine;
@@ -153,7 +138,7 @@ export class MembershipMonitor {
       // Records that were written before a partition was created stay where they were.
       if (membership.epoch === 0 || scenario.simulation === 'partitions') continue;
       for (const [partition, { records }] of disk.contents.partitions)
-        if (records.size > 0 && !this.#cluster.replicasOf(partition).includes(machine))
+        if (records.size > 0 && !this.cluster.replicasOf(partition).includes(machine))
           return `${id} keeps records of ${partition}, which is placed elsewhere`;
     }
     return undefined;

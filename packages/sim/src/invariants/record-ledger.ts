@@ -65,7 +65,7 @@ export class RecordLedger {
     }
     const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
     const unit = `${partition}/${(key ?? appendKey(versionKey(version))).join()}`;
-    const rivals = this.#rivals.get(unit) ?? [];
+    const rivals = this.#rivals.getOrInsert(unit, []);
     const writtenMs = Math.max(decodeFrame(frame).timeMs, this.#world.trueMs - UNFLUSHED_MS_MAX);
     const record = {
       partition,
@@ -83,7 +83,6 @@ export class RecordLedger {
       isCausal: false,
     };
     rivals.push(record);
-    this.#rivals.set(unit, rivals);
     this.#partitions.set(partition, (this.#partitions.get(partition) ?? new Map()).set(name, record));
     return record;
   }

@@ -13,7 +13,6 @@
 import {
   compareVersions,
   decodePacked,
-  formatVersion,
   frameAppendKeyAt,
   frameKey,
   frameVersion,
@@ -28,12 +27,12 @@ import {
   responsesNeeded,
   type WriteOutcome,
 } from '@mendlog/core/quorum';
-import type { Cluster } from '../cluster/cluster.ts';
 import { type Disk, recordName, type StoredRecord } from '../cluster/disk.ts';
 import type { Machine } from '../cluster/machine.ts';
 import { outcomeOf } from '../history/error-outcome.ts';
 import { kindOfPartition } from '../scenario.ts';
-import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.ts';
+import { Monitor } from './monitor.ts';
+import { compareClaims, type LedgerRecord } from './record-ledger.ts';
 
 interface Acknowledgement extends Pick<LedgerRecord, 'requestedMs' | 'hasMajority' | 'isCausal'> {
   readonly needed: number;
@@ -41,9 +40,7 @@ interface Acknowledgement extends Pick<LedgerRecord, 'requestedMs' | 'hasMajorit
   readonly isCarried: boolean;
 }
 
-export class ReplicaMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
+export class ReplicaMonitor extends Monitor {
   /** The record that last held each key on each disk, by `LedgerRecord.rivals`: one array that a key's records share. */
   readonly #holders = new WeakMap<Disk, Map<unknown, LedgerRecord>>();
   /** Acknowledged writes by coordinator and partition. */
@@ -52,11 +49,6 @@ export class ReplicaMonitor {
   readonly #keysMs = new Map<string, number>();
   #arrivals = 0;
 
-  constructor(cluster: Cluster, ledger: RecordLedger) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
-  }
-
   stored(disk: Disk, record: LedgerRecord): void {
     const { partition, rivals } = record;
     if (
@@ -64,13 +56,13 @@ export class ReplicaMonitor {
       disk.holds(record) &&
       record.version.counter <= disk.flushed.purgedTo(partition)
     )
-      this.#violated('I5', `the purged tombstone ${recordName(record)} is back`, partition);
+      this.world.violated('I5', `the purged tombstone ${recordName(record)} is back`, partition);
     const holders = this.#holders.getOrInsertComputed(disk, () => new Map<unknown, LedgerRecord>());
     const [before, now] = [holders.get(rivals), rivals.find((rival) => disk.holds(rival))];
     if (now !== undefined) holders.set(rivals, now);
     if (before === undefined || now === undefined || compareClaims(before, now) <= 0) return;
     if (before.version.counter > disk.flushed.trimmedTo(partition))
-      this.#violated(
+      this.world.violated(
         'I5',
         `a replica held ${recordName(before)} and then ${recordName(now)}, of the same key`,
         partition,
@@ -97,25 +89,25 @@ export class ReplicaMonitor {
     const { partition } = group;
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
-    const requestedMs = this.#cluster.world.scheduler.nowMs;
+    const requestedMs = this.world.scheduler.nowMs;
     // The first request with a key may have stamped the record that a repeat is acknowledged with.
     const beganMs = idempotencyKey
       ? this.#keysMs.getOrInsert(`${partition}/${idempotencyKey}`, requestedMs)
       : requestedMs;
     const epoch = machine.node?.replica.view.epoch;
-    const { trueMs } = this.#cluster.world;
+    const { trueMs } = this.world;
     // A serial partition also answers the copy of an acknowledged first attempt with that attempt's version.
     const isCopy = (draft: Uint8Array): boolean =>
       isSerialPartition(partition) &&
       frameAppendKeyAt(draft, 0) > 0 &&
-      this.#ledger.acknowledgedMs(partition, draft) <= requestedMs;
+      this.ledger.acknowledgedMs(partition, draft) <= requestedMs;
     const isRetry =
       settles || [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0 || isCopy(draft));
     return (outcome) => {
       if (!outcome.ok) {
         // The coordinator has filled in the versions in place, so the ledger can recognize these records if one is stored.
         if (outcomeOf('put', outcome.error.code) === 'fail')
-          for (const draft of itemsOf(group)) this.#ledger.rejected(partition, draft);
+          for (const draft of itemsOf(group)) this.ledger.rejected(partition, draft);
         return;
       }
       const { firstCounter, origin, level } = outcome;
@@ -136,7 +128,7 @@ export class ReplicaMonitor {
         );
       // A retry may be acknowledged at the version of an earlier attempt.
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
-      const first = this.#ledger.find(partition, { counter: firstCounter, origin });
+      const first = this.ledger.find(partition, { counter: firstCounter, origin });
       // In a serial partition, a first attempt that arrives after its retry is acknowledged at the retry's version.
       if (first !== undefined && first.attempt > 0) return;
       if (first !== undefined) first.writtenMs = Math.max(first.writtenMs, trueMs);
@@ -145,7 +137,7 @@ export class ReplicaMonitor {
       const name = `${origin} ${partition}`;
       const pipeline = this.#pipelines.get(name) ?? [];
       if (pipeline.some((other) => other.arrival < arrival !== other.counter < firstCounter))
-        this.#violated(
+        this.world.violated(
           'I10',
           `${machine.id} gave ${partition}/${firstCounter} out of the order of arrival`,
           partition,
@@ -157,13 +149,13 @@ export class ReplicaMonitor {
   /** Like `writing()`, for a group to settle. What a majority has acknowledged must be found, and keeps its version (I37). */
   settling(machine: Machine, group: PackedGroup): (outcome: WriteOutcome) => void {
     const { partition } = group;
-    const { nowMs } = this.#cluster.world.scheduler;
+    const { nowMs } = this.world.scheduler;
     const onOutcome = this.writing(machine, group, { settles: true });
     return (outcome) => {
       if (outcome.ok) return onOutcome(outcome);
       if (!outcome.error.details?.isMissing || kindOfPartition(partition) !== 'strict') return;
-      if ([...itemsOf(group)].every((draft) => this.#ledger.acknowledgedMs(partition, draft) < nowMs))
-        this.#violated('I37', `${machine.id} does not find appends that were acknowledged`, partition);
+      if ([...itemsOf(group)].every((draft) => this.ledger.acknowledgedMs(partition, draft) < nowMs))
+        this.world.violated('I37', `${machine.id} does not find appends that were acknowledged`, partition);
     };
   }
 
@@ -177,27 +169,27 @@ export class ReplicaMonitor {
     // Whichever replicas the scan reads, at least one of them has trimmed up to `trimmedTo`.
     const watermarks = replicas.map(({ disk }) => (disk.isInSync ? disk.flushed.trimmedTo(partition) : 0));
     const trimmedTo = watermarks.sort((a, b) => a - b)[needed - 1] ?? 0;
-    const { membership } = this.#cluster;
-    const isBlocking = (this.#cluster.scenario.node.readRepair ?? 'blocking') === 'blocking';
+    const { membership } = this.cluster;
+    const isBlocking = (this.cluster.scenario.node.readRepair ?? 'blocking') === 'blocking';
     const disks = replicas.map(({ disk }) => ({ disk, wasFull: disk.isFull, fillings: disk.fillings }));
     return (frames) => {
       const wasAnyFull = disks.some(({ disk, wasFull, fillings }) => wasFull || disk.fillings > fillings);
       let isUnrepaired = false;
       const isMoved =
-        this.#cluster.membership !== membership ||
+        this.cluster.membership !== membership ||
         this.#replicasKnownTo(machine, partition).length !== replicas.length;
       for (const version of frames.map(frameVersion)) {
         const stored = { partition, version };
         const holders = this.#holdersOf(stored);
         if (version.counter <= trimmedTo && !isMoved)
-          this.#violated(
+          this.world.violated(
             'I5',
             `a scan returns ${recordName(stored)}, trimmed to ${trimmedTo} before it began`,
             partition,
           );
         if (wasAnyFull && holders.length < needed) isUnrepaired = true;
         else if (isBlocking && !isMoved && holders.length < needed)
-          this.#violated(
+          this.world.violated(
             'I4',
             `a scan returns ${recordName(stored)}, which ${needed} must have, and [${holders}] have`,
             partition,
@@ -211,8 +203,8 @@ export class ReplicaMonitor {
    * Checks that a node that counts toward this partition's quorums has the acknowledged live records of its lost disks.
    */
   inSync({ id, disk, lostDisks }: Machine, partition: string): void {
-    const trimmedTo = this.#cluster.trimmedTo(partition);
-    const missing = this.#ledger
+    const trimmedTo = this.cluster.trimmedTo(partition);
+    const missing = this.ledger
       .live(partition, trimmedTo)
       .find(
         (record) =>
@@ -220,7 +212,7 @@ export class ReplicaMonitor {
           lostDisks.some((lost) => lost.holds(record) && record.acknowledgedMs < lost.lostMs),
       );
     if (missing !== undefined)
-      this.#violated(
+      this.world.violated(
         'I13',
         `${id} is in sync without ${recordName(missing)}, which it had acknowledged`,
         partition,
@@ -229,8 +221,8 @@ export class ReplicaMonitor {
 
   /** Called before a purge or a partition discard. Call the returned function afterwards, to check what was removed. */
   removing(disk: Disk, partition: string): () => void {
-    const trimmedTo = this.#cluster.trimmedTo(partition);
-    const live = this.#ledger.live(partition, trimmedTo);
+    const trimmedTo = this.cluster.trimmedTo(partition);
+    const live = this.ledger.live(partition, trimmedTo);
     const held = new Set(live.filter((record) => disk.holds(record)));
     const purgedBefore = disk.flushed.purgedTo(partition);
     return () => {
@@ -240,9 +232,9 @@ export class ReplicaMonitor {
       for (const record of live) {
         if (disk.holds(record) || !(held.has(record) || isClaimed(record))) continue;
         const what = held.has(record) ? 'discards' : `raises its purge watermark to ${purgedTo} without`;
-        this.#violated('I13', `a replica ${what} ${recordName(record)}, which is live`, partition);
+        this.world.violated('I13', `a replica ${what} ${recordName(record)}, which is live`, partition);
       }
-      for (const tombstone of this.#ledger.all(partition)) {
+      for (const tombstone of this.ledger.all(partition)) {
         if (
           !tombstone.isTombstone ||
           tombstone.acknowledgedMs === Number.POSITIVE_INFINITY ||
@@ -253,7 +245,7 @@ export class ReplicaMonitor {
           (rival) => disk.holds(rival) && compareClaims(rival, tombstone) < 0,
         );
         if (deleted !== undefined && tombstone.version.counter > trimmedTo)
-          this.#violated(
+          this.world.violated(
             'I13',
             `a replica has purged to ${purgedTo}, and keeps the deleted ${recordName(deleted)}`,
             partition,
@@ -264,15 +256,15 @@ export class ReplicaMonitor {
 
   #acknowledged(stored: StoredRecord, { needed, isCarried, ...write }: Acknowledgement): void {
     const { partition, version } = stored;
-    const record = this.#ledger.find(partition, version);
+    const record = this.ledger.find(partition, version);
     if (record !== undefined && record.acknowledgedMs === Number.POSITIVE_INFINITY)
-      Object.assign(record, { ...write, acknowledgedMs: this.#cluster.world.scheduler.nowMs });
+      Object.assign(record, { ...write, acknowledgedMs: this.world.scheduler.nowMs });
     const holders = this.#holdersOf(stored);
-    if (holders.length >= needed || (isCarried && this.#cluster.disks.some((disk) => carries(disk, stored))))
+    if (holders.length >= needed || (isCarried && this.cluster.disks.some((disk) => carries(disk, stored))))
       return;
-    this.#violated(
+    this.world.violated(
       'I1',
-      `${partition}/${formatVersion(version)} is acknowledged, needs ${needed}, and [${holders}] have flushed it`,
+      `${recordName(stored)} is acknowledged, needs ${needed}, and [${holders}] have flushed it`,
       partition,
     );
   }
@@ -283,7 +275,7 @@ export class ReplicaMonitor {
    */
   #holdersOf(stored: StoredRecord): string[] {
     const { partition, version } = stored;
-    const record = this.#ledger.find(partition, version);
+    const record = this.ledger.find(partition, version);
     const has = (disk: Disk): boolean => {
       if (disk.holds(record ?? stored)) return true;
       if (version.counter <= Math.max(disk.flushed.trimmedTo(partition), disk.flushed.purgedTo(partition)))
@@ -293,7 +285,7 @@ export class ReplicaMonitor {
         record.rivals.find((rival) => disk.holds(rival)) ?? this.#holders.get(disk)?.get(record.rivals);
       return holder !== undefined && compareClaims(holder, record) > 0;
     };
-    return this.#cluster.machines
+    return this.cluster.machines
       .filter(({ disk, lostDisks }) => has(disk) || lostDisks.some(has))
       .map(({ id }) => id);
   }
@@ -306,10 +298,10 @@ export class ReplicaMonitor {
     const counterOn = ({ disk }: Machine): number =>
       disk.contents.catalog.get(partition)?.version.counter ?? 0;
     const used = machine.node?.replica.placement.replicaSet(partition).length;
-    const later = this.#cluster.machines
+    const later = this.cluster.machines
       .filter((other) => counterOn(other) > counterOn(machine))
-      .map((other) => this.#cluster.currentReplicasOf(partition, other));
-    return later.find(({ length }) => length === used) ?? this.#cluster.currentReplicasOf(partition, machine);
+      .map((other) => this.cluster.currentReplicasOf(partition, other));
+    return later.find(({ length }) => length === used) ?? this.cluster.currentReplicasOf(partition, machine);
   }
 
   /**
@@ -317,12 +309,8 @@ export class ReplicaMonitor {
    */
   #fewestReplicas(partition: string): number {
     return Math.min(
-      ...this.#cluster.machines.map((machine) => this.#cluster.currentReplicasOf(partition, machine).length),
+      ...this.cluster.machines.map((machine) => this.cluster.currentReplicasOf(partition, machine).length),
     );
-  }
-
-  #violated(invariant: string, message: string, partition: string): void {
-    this.#cluster.world.violated(invariant, message, partition);
   }
 }
 

@@ -10,35 +10,53 @@ import type { Retention } from '@mendlog/core/extensions';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type Disk, recordName } from '../cluster/disk.ts';
 import type { CatalogMonitor } from './catalog-monitor.ts';
+import { Monitor } from './monitor.ts';
 import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.ts';
 
 /** How far correct clocks, and what nodes report of them, may be from true time. */
 export const SKEW_MS_MAX = 1600;
 
-export class RetentionMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
-  readonly #catalog: CatalogMonitor;
+/** Tracks how far one kind of retention has trimmed each partition. */
+export abstract class TrimMonitor extends Monitor {
+  protected readonly catalog: CatalogMonitor;
   readonly #trimmedTo = new Map<string, number>();
 
   constructor(cluster: Cluster, ledger: RecordLedger, catalog: CatalogMonitor) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
-    this.#catalog = catalog;
+    super(cluster, ledger);
+    this.catalog = catalog;
   }
 
+  protected trimmed(partition: string, counter: number): void {
+    this.#trimmedTo.set(partition, Math.max(counter, this.trimmedTo(partition)));
+  }
+
+  protected trimmedTo(partition: string): number {
+    return this.#trimmedTo.get(partition) ?? 0;
+  }
+
+  protected live(partition: string): LedgerRecord[] {
+    return this.ledger.live(partition, this.trimmedTo(partition));
+  }
+
+  protected lost(partition: string): LedgerRecord[] {
+    const replicas = this.cluster.replicasOf(partition);
+    return this.live(partition).filter((record) => !replicas.every(({ disk }) => disk.holds(record)));
+  }
+}
+
+export class RetentionMonitor extends TrimMonitor {
   /**
    * Called when a retention pass begins. The returned function is called before each trim of the pass, and checks it.
    */
   passing(leader: Disk, partition: string): (counter: number) => void {
-    const { world } = this.#cluster;
+    const { world } = this.cluster;
     const beganMs = world.scheduler.nowMs;
-    const entries = this.#catalog.entriesFromNow(partition);
+    const entries = this.catalog.entriesFromNow(partition);
     return (counter) => {
       world.count('retention trim');
       // An operator may have trimmed or dropped records too.
       const trimmedTo = leader.flushed.trimmedTo(partition);
-      const live = this.#live(partition).filter(({ version }) => version.counter > trimmedTo);
+      const live = this.live(partition).filter(({ version }) => version.counter > trimmedTo);
       const unseen = live.find((record) => record.acknowledgedMs < beganMs && !leader.holds(record));
       if (unseen !== undefined)
         world.violated('I12', `a leader trims without knowing of ${recordName(unseen)}`, partition);
@@ -57,22 +75,17 @@ export class RetentionMonitor {
         const why = `${newer} newer records are live, and it is ${ageMs} ms old, under ${JSON.stringify(limits)}`;
         world.violated('I12', `${recordName(record)} is trimmed: ${why}`, partition);
       }
-      this.#trimmedTo.set(partition, Math.max(counter, this.#trimmedTo.get(partition) ?? 0));
+      this.trimmed(partition, counter);
     };
   }
 
   /** Checks that, after healing, all replicas have every live record that retention has not trimmed. */
   checkEnd(): void {
-    const { scenario, world } = this.#cluster;
+    const { scenario, world } = this.cluster;
     if (scenario.simulation !== 'retention') return;
     for (const partition of scenario.partitions)
-      for (const record of this.#live(partition))
-        if (!this.#cluster.replicasOf(partition).every(({ disk }) => disk.holds(record)))
-          world.violated('I12', `${recordName(record)} is lost, and retention has not trimmed it`, partition);
-  }
-
-  #live(partition: string): LedgerRecord[] {
-    return this.#ledger.live(partition, this.#trimmedTo.get(partition) ?? 0);
+      for (const record of this.lost(partition))
+        world.violated('I12', `${recordName(record)} is lost, and retention has not trimmed it`, partition);
   }
 
   /** Counts the keys and appends that may have had a live record newer than this one at some time since `sinceMs`. */
@@ -82,7 +95,7 @@ export class RetentionMonitor {
       compareVersions(record.version, version) > 0 &&
       !record.rivals.some((rival) => rival.acknowledgedMs < sinceMs && compareClaims(rival, record) > 0);
     return new Set(
-      this.#ledger
+      this.ledger
         .all(partition)
         .filter(mayBeLive)
         .map(({ rivals }) => rivals),

@@ -7,33 +7,19 @@
 import { decodeFrame } from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
 import { type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
-import type { Cluster } from '../cluster/cluster.ts';
 import { recordName } from '../cluster/disk.ts';
 import { losesData } from '../scenario.ts';
-import type { CatalogMonitor } from './catalog-monitor.ts';
-import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
-import { SKEW_MS_MAX } from './retention-monitor.ts';
+import { SKEW_MS_MAX, TrimMonitor } from './retention-monitor.ts';
 
 /** The most disk space that a block with one record takes in addition to the record's frame. */
 const BLOCK_BYTES_MAX = 400;
 
-export class RuleMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
-  readonly #catalog: CatalogMonitor;
-  readonly #trimmedTo = new Map<string, number>();
-
-  constructor(cluster: Cluster, ledger: RecordLedger, catalog: CatalogMonitor) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
-    this.#catalog = catalog;
-  }
-
+export class RuleMonitor extends TrimMonitor {
   /**
    * Called when a pass over the rules begins. The returned function is called before each of its trims, and checks it.
    */
   passing(): (partition: string, counter: number) => void {
-    const { world, scenario } = this.#cluster;
+    const { world, scenario } = this.cluster;
     const options = new Map(
       [RULES_ENTRY, ...scenario.partitions].map((name) => [name, this.#optionsFromNow(name)]),
     );
@@ -42,7 +28,7 @@ export class RuleMonitor {
       counted
         .filter(({ partition }) => ruleFor(rules, partition) === rule)
         .flatMap(({ partition, above }) =>
-          this.#ledger.all(partition).filter(({ version }) => version.counter > above),
+          this.ledger.all(partition).filter(({ version }) => version.counter > above),
         )
         .reduce((sum, { frame }) => sum + frame.length + (scenario.hasBlockStore ? BLOCK_BYTES_MAX : 0), 0);
     return (partition, counter) => {
@@ -54,7 +40,7 @@ export class RuleMonitor {
         const rule = ruleFor(rules, partition);
         return { ...rule, bytes: bytesOf(rules, rule) };
       });
-      for (const record of this.#live(partition).filter(({ version }) => version.counter <= counter)) {
+      for (const record of this.live(partition).filter(({ version }) => version.counter <= counter)) {
         const ageMs = Math.round(world.trueMs - record.writtenMs);
         if (
           !limits.some(
@@ -68,9 +54,9 @@ export class RuleMonitor {
             partition,
           );
       }
-      this.#trimmedTo.set(partition, Math.max(counter, this.#trimmedTo.get(partition) ?? 0));
+      this.trimmed(partition, counter);
       this.#checkKeys(partition);
-      const replicas = this.#cluster.replicasOf(partition);
+      const replicas = this.cluster.replicasOf(partition);
       const disks = replicas.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
       if (
         !disks.some(
@@ -83,23 +69,19 @@ export class RuleMonitor {
 
   /** Checks that, after healing, all replicas have every live record that no rule has trimmed. */
   checkEnd(): void {
-    const { scenario, world } = this.#cluster;
+    const { scenario, world } = this.cluster;
     if (scenario.simulation !== 'rules') return;
     for (const partition of scenario.partitions) {
       this.#checkKeys(partition);
-      for (const record of this.#live(partition))
-        if (!this.#cluster.replicasOf(partition).every(({ disk }) => disk.holds(record)))
-          world.violated('I23', `${recordName(record)} is lost, and no rule has trimmed it`, partition);
+      for (const record of this.lost(partition))
+        world.violated('I23', `${recordName(record)} is lost, and no rule has trimmed it`, partition);
     }
   }
 
   #checkKeys(partition: string): void {
-    for (const record of this.#ledger.live(partition, 0))
-      if (
-        record.version.counter <= (this.#trimmedTo.get(partition) ?? 0) &&
-        decodeFrame(record.frame).key !== undefined
-      )
-        this.#cluster.world.violated('I23', `the live key of ${recordName(record)} is trimmed`, partition);
+    for (const record of this.ledger.live(partition, 0))
+      if (record.version.counter <= this.trimmedTo(partition) && decodeFrame(record.frame).key !== undefined)
+        this.world.violated('I23', `the live key of ${recordName(record)} is trimmed`, partition);
   }
 
   /**
@@ -107,20 +89,16 @@ export class RuleMonitor {
    * even if a replica with a full disk still holds them. Returns 0 if the run may lose data or change members.
    */
   #goneTo(partition: string): number {
-    if (losesData(this.#cluster.scenario) || this.#cluster.scenario.members !== undefined) return 0;
-    const watermarks = this.#cluster
+    if (losesData(this.cluster.scenario) || this.cluster.scenario.members !== undefined) return 0;
+    const watermarks = this.cluster
       .replicasOf(partition)
       .map(({ disk }) => disk.flushed.trimmedTo(partition));
     return watermarks.sort((a, b) => b - a)[watermarks.length >> 1] ?? 0;
   }
 
   #optionsFromNow(name: string): () => CatalogEntry['options'][] {
-    const entries = this.#catalog.entriesFromNow(name);
-    const defaults = this.#catalog.hasChanged(name) ? [] : [{}];
+    const entries = this.catalog.entriesFromNow(name);
+    const defaults = this.catalog.hasChanged(name) ? [] : [{}];
     return () => [...defaults, ...entries().map(({ options }) => options)];
-  }
-
-  #live(partition: string): LedgerRecord[] {
-    return this.#ledger.live(partition, this.#trimmedTo.get(partition) ?? 0);
   }
 }

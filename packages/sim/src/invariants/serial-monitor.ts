@@ -12,8 +12,8 @@
  *   I41  of the attempts of a modify(), only the last is stored, and only once
  */
 import { decodeFrame, equalBytes, formatVersion } from '@mendlog/core';
-import { majorityOf } from '@mendlog/core/quorum';
 import type { Cluster } from '../cluster/cluster.ts';
+import { Monitor, majorityWithout } from './monitor.ts';
 import type { LedgerRecord, RecordLedger } from './record-ledger.ts';
 import {
   describeCall,
@@ -49,9 +49,7 @@ interface Snapshot {
 /** Allows for the drift of the clocks that measure a timeout. */
 const TIMEOUT_FACTOR = 1.05;
 
-export class SerialMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
+export class SerialMonitor extends Monitor {
   readonly #partition: string;
   readonly #calls: EndedCall[] = [];
   /** In the order of arrival. */
@@ -60,8 +58,7 @@ export class SerialMonitor {
   #publishedTo = 0;
 
   constructor(cluster: Cluster, ledger: RecordLedger, partition: string) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
+    super(cluster, ledger);
     this.#partition = partition;
   }
 
@@ -229,7 +226,7 @@ export class SerialMonitor {
 
   /** Whether a call that began after this one's timeout was answered before the record reached a disk. */
   #isSettledBefore(call: EndedCall, { arrival }: LogEntry): boolean {
-    const expiry = call.end + this.#cluster.scenario.clientTimeoutMs * TIMEOUT_FACTOR * 1e6;
+    const expiry = call.end + this.cluster.scenario.clientTimeoutMs * TIMEOUT_FACTOR * 1e6;
     return (
       call.arrivals <= arrival &&
       this.#calls.some((other) => isAnswered(other) && other.start > expiry && other.arrivals <= arrival)
@@ -259,12 +256,12 @@ export class SerialMonitor {
 
   /** A reported head acknowledges the records up to it, so the other monitors then watch over them. */
   #checkPublished(head: number): void {
-    const replicas = this.#cluster.replicasOf(this.#partition);
+    const replicas = this.cluster.replicasOf(this.#partition);
     for (const { record } of this.#retained(this.#publishedTo, head)) {
-      const lacking = replicas.filter(({ disk }) => disk.isInSync && !disk.holds(record)).map(({ id }) => id);
-      if (lacking.length >= majorityOf(replicas.length))
+      const lacking = majorityWithout(record, replicas);
+      if (lacking !== undefined)
         this.#violated('I35', `the head ${head} is reported while [${lacking}] lack ${record.name}`);
-      record.acknowledgedMs = Math.min(record.acknowledgedMs, this.#cluster.world.scheduler.nowMs);
+      record.acknowledgedMs = Math.min(record.acknowledgedMs, this.world.scheduler.nowMs);
     }
   }
 
@@ -281,17 +278,17 @@ export class SerialMonitor {
   }
 
   #log(): readonly LogEntry[] {
-    for (const record of this.#ledger.all(this.#partition).slice(this.#entries.length))
+    for (const record of this.ledger.all(this.#partition).slice(this.#entries.length))
       this.#entries.push(entryOf(record, this.#entries.length));
     return this.#entries;
   }
 
   #trimmedTo(): number {
-    return this.#cluster.removedTo(this.#partition);
+    return this.cluster.removedTo(this.#partition);
   }
 
   #violated(invariant: string, message: string): void {
-    this.#cluster.world.violated(invariant, `${this.#partition}: ${message}`, this.#partition);
+    this.world.violated(invariant, `${this.#partition}: ${message}`, this.#partition);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Cluster } from '../cluster/cluster.ts';
 import { recordName } from '../cluster/disk.ts';
+import { Monitor } from './monitor.ts';
 import type { RecordLedger } from './record-ledger.ts';
 
 /**
@@ -12,23 +13,20 @@ import type { RecordLedger } from './record-ledger.ts';
  */
 const TOLERANCE_MS = 2000;
 
-export class VerificationMonitor {
-  readonly #cluster: Cluster;
-  readonly #ledger: RecordLedger;
+export class VerificationMonitor extends Monitor {
   readonly #partition: string;
   /** The virtual time at which each open gap was first seen. */
   #gaps = new Map<string, number>();
   readonly #claims = new Map<string, number>();
 
   constructor(cluster: Cluster, ledger: RecordLedger, partition: string) {
-    this.#cluster = cluster;
-    this.#ledger = ledger;
+    super(cluster, ledger);
     this.#partition = partition;
   }
 
   /** Checks each node's verified time against the oldest open gap. Call it several times a second. */
   check(): void {
-    const { world, machines } = this.#cluster;
+    const { world, machines } = this.cluster;
     const { nowMs } = world.scheduler;
     const partition = this.#partition;
     this.#gaps = new Map(this.#openGaps().map((gap) => [gap, this.#gaps.get(gap) ?? nowMs]));
@@ -54,9 +52,9 @@ export class VerificationMonitor {
    * replicas do not differ in it: it is in a hint, or its only copy was lost.
    */
   #openGaps(): string[] {
-    const replicas = this.#cluster.replicasOf(this.#partition);
+    const replicas = this.cluster.replicasOf(this.#partition);
     const trimmedTo = Math.max(...replicas.map(({ disk }) => disk.flushed.trimmedTo(this.#partition)));
-    return this.#ledger.live(this.#partition, trimmedTo).flatMap((record) => {
+    return this.ledger.live(this.#partition, trimmedTo).flatMap((record) => {
       const lacking = replicas.filter(({ disk }) => !disk.holds(record));
       return lacking.length === replicas.length
         ? []

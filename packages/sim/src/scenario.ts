@@ -26,35 +26,6 @@ export type PartitionKind =
 /** The repair mechanisms that a run may rely on. With hints alone, no fault may lose a hint. */
 export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
-export const SIMULATIONS = [
-  'records',
-  'partitions',
-  'retention',
-  'search',
-  'members',
-  'retries',
-  'removals',
-  'consumers',
-  'groups',
-  'controls',
-  'storage',
-  'blocks',
-  'refills',
-  'columns',
-  'rules',
-  'degraded',
-  'idempotency',
-  'rollbacks',
-  'late-jobs',
-  'reconnection',
-  'proof',
-  'erasure',
-  'wipes',
-  'serial',
-  'readers',
-] as const;
-export type Simulation = (typeof SIMULATIONS)[number];
-
 /** The bounds within which operators change the members, so that the other faults stay survivable. */
 export interface MemberChanges {
   /** How many of the nodes form the cluster at first. The others wait to be added. */
@@ -70,19 +41,22 @@ export interface MemberChanges {
 
 export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
-  readonly simulation: Exclude<
-    Simulation,
-    | 'members'
-    | 'retries'
-    | 'removals'
-    | 'blocks'
-    | 'refills'
-    | 'columns'
-    | 'rollbacks'
-    | 'late-jobs'
-    | 'reconnection'
-    | 'readers'
-  >;
+  readonly simulation:
+    | 'records'
+    | 'partitions'
+    | 'retention'
+    | 'search'
+    | 'consumers'
+    | 'groups'
+    | 'controls'
+    | 'storage'
+    | 'rules'
+    | 'degraded'
+    | 'idempotency'
+    | 'proof'
+    | 'erasure'
+    | 'wipes'
+    | 'serial';
   /** Adds a tail, a tail at ONE, a pattern tail, a consumer and a pattern consumer to the workload. */
   readonly hasAllReaders?: boolean;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
@@ -154,36 +128,11 @@ const HINTS_DROPPED: HintPolicy = { expiryMs: 1, attemptsMax: 1, backoffMs: 80, 
 
 const NODE_IDS = ['a', 'b', 'c', 'd', 'e'] as const;
 
-export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
+export const SCENARIOS = {
   records: recordsScenario,
 
-  /** An operator pauses and cancels repair jobs, which a rate limit keeps running for a while. */
-  controls(random) {
-    const base = recordsScenario(random, 'anti-entropy alone');
-    const node = { ...base.node, healing: { bytesPerSecondMax: 20_000 } };
-    return { ...base, node, simulation: 'controls', blocked: [], epilogue: 'no epilogue' };
-  },
-
-  /**
-   * Checks the times at which replicas were verified equal, and the healing history. Runs are long and quiet, because a
-   * verified time takes several polls to advance.
-   */
-  proof(random) {
-    const base = recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]));
-    return {
-      ...base,
-      simulation: 'proof',
-      node: { ...base.node, access: 'open', scrub: { pauseMs: 3000 } },
-      clients: 2,
-      durationMs: random.between(12_000, 24_000),
-      thinkMsMax: random.of([400, 1200]),
-      blocked: [],
-      epilogue: 'no epilogue',
-    };
-  },
-
-  partitions(random) {
-    const base = recordsScenario(random, 'hints and anti-entropy');
+  partitions(random): Scenario {
+    const base = withoutEpilogue(random, 'hints and anti-entropy');
     const hasDataLoss = random.chance(0.3);
     const nodeIds = NODE_IDS.slice(0, random.of(hasDataLoss ? [3, 3, 4] : [2, 3, 3, 4, 5]));
     const partitions = ['changed-1', 'changed-2'].slice(0, random.between(1, 2));
@@ -218,12 +167,11 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
             : [[id, unheard] as const, ['client1', id] as const],
         ),
       ],
-      epilogue: 'no epilogue',
     };
   },
 
-  retention(random) {
-    const base = recordsScenario(random, 'hints and anti-entropy', 'kept-1');
+  retention(random): Scenario {
+    const base = withoutEpilogue(random, 'hints and anti-entropy', 'kept-1');
     const { nodeIds } = base;
     const first = random.below(nodeIds.length);
     return {
@@ -235,28 +183,11 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       areHintsSafe: false,
       wrongClocks: [...nodeIds, ...nodeIds].slice(first, first + random.below(Math.ceil(nodeIds.length / 2))),
       clockSkewMs: 20,
-      epilogue: 'no epilogue',
     };
   },
 
-  rules(random) {
-    const base = SCENARIOS[random.weighted({ retention: 5, members: 1 })](random);
-    const scenario: Scenario = {
-      ...base,
-      simulation: 'rules',
-      node: { ...base.node, readRepair: 'blocking', retention: { intervalMs: random.of([80, 400]) } },
-      partitions: ['kept-1', 'kept-keys'],
-      // The coordinators of a split cluster take seconds to notice it.
-      durationMs: base.durationMs + (base.blocked.length > 0 ? 4000 : 0),
-      thinkMsMax: Math.max(base.thinkMsMax, 40),
-      clockSkewMs: 20,
-      areHintsSafe: false,
-    };
-    return random.chance(0.2) ? onBlockStores(scenario, random) : scenario;
-  },
-
-  search(random) {
-    const base = recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]));
+  search(random): Scenario {
+    const base = withoutEpilogue(random, random.of([HEALINGS[0], HEALINGS[2]]));
     return {
       ...base,
       simulation: 'search',
@@ -270,15 +201,14 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       digestLayout: { segmentSize: random.of([5, 10]), fanout: 4 },
       clients: 3,
       hasScans: false,
-      epilogue: 'no epilogue',
     };
   },
 
-  members(random) {
+  members(random): Scenario {
     const kind = random.weighted({ records: 7, partitions: 2, retention: 0.5, search: 0.5 });
     const base =
       kind === 'records'
-        ? recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]))
+        ? withoutEpilogue(random, random.of([HEALINGS[0], HEALINGS[2]]))
         : SCENARIOS[kind](random);
     const nodeIds = [...NODE_IDS, 'f'];
     const loss = random.weighted({ none: 5, disks: 3, nodes: 2 });
@@ -312,7 +242,6 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       faults: random.between(0, 6),
       blocked: [],
       wrongClocks: [],
-      epilogue: 'no epilogue',
     };
   },
 
@@ -320,8 +249,8 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
    * Retried appends during membership changes. So many appends time out that the lookups of their retries are in flight
    * when an epoch ends.
    */
-  retries(random) {
-    const base = recordsScenario(random, 'anti-entropy alone');
+  retries(random): Scenario {
+    const base = withoutEpilogue(random, 'anti-entropy alone');
     return {
       ...base,
       nodeIds: NODE_IDS.slice(0, 4),
@@ -339,13 +268,12 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       faultKinds: ['connections reset', 'slow disk', 'slow network', 'disk full'],
       faults: 10,
       blocked: [],
-      epilogue: 'no epilogue',
     };
   },
 
   /** Tiny clusters whose membership changes so often that crashes and repair jobs coincide with the end of a change. */
-  removals(random) {
-    const base = recordsScenario(random, 'hints and anti-entropy');
+  removals(random): Scenario {
+    const base = withoutEpilogue(random, 'hints and anti-entropy');
     return {
       ...base,
       nodeIds: NODE_IDS.slice(0, 4),
@@ -360,14 +288,13 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       faultKinds: ['slow disk', 'disk full', 'crash', 'power cut'],
       faults: 12,
       blocked: [],
-      epilogue: 'no epilogue',
     };
   },
 
-  consumers(random) {
+  consumers(random): Scenario {
     const base = random.chance(0.25)
       ? SCENARIOS.members(random)
-      : recordsScenario(random, HEALINGS[0], 'held-1');
+      : withoutEpilogue(random, HEALINGS[0], 'held-1');
     return {
       ...base,
       simulation: 'consumers',
@@ -376,28 +303,11 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       limits: { ...base.limits, writeQueueBytesMax: 4000 },
       partitions: ['held-1'],
       areHintsSafe: false,
-      epilogue: 'no epilogue',
     };
   },
 
-  /** Every kind of reader, beside the workload of another simulation. A quarter of the runs have five replicas. */
-  readers(random) {
-    const kinds = { records: 6, members: 2, serial: 2, consumers: 1, retention: 1, erasure: 1, blocks: 0.5 };
-    const kind = random.weighted(kinds);
-    const hasFive = kind !== 'members' && random.chance(0.25);
-    let base = SCENARIOS[kind](random);
-    while (hasFive && base.node.replicationFactor < 5) base = SCENARIOS[kind](random);
-    // The positions that one call of a worker reads or writes do not fit into the smallest queues.
-    const queues =
-      base.limits.readQueueMax === undefined ? {} : { readQueueMax: 32, writeQueueBytesMax: 8000 };
-    const limits = { ...base.limits, ...queues, deliveredRunsMax: random.of([1, 1024]) };
-    // Readers multiply the messages of each write. Only two coordinators need a high rate, to overtake each other.
-    const thinkMsMax = Math.max(base.thinkMsMax, base.blocked.length > 0 ? 16 : 120);
-    return { ...base, limits, thinkMsMax, hasAllReaders: true };
-  },
-
   /** Workers that share the partitions of a pattern. The low limit makes them forget what they have delivered. */
-  groups: (random) => ({
+  groups: (random): Scenario => ({
     ...SCENARIOS.rollbacks(random),
     simulation: 'groups',
     node: { replicationFactor: 3, access: 'open' },
@@ -413,10 +323,100 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     epilogue: 'no epilogue',
   }),
 
-  idempotency(random) {
+  /** An operator pauses and cancels repair jobs, which a rate limit keeps running for a while. */
+  controls(random): Scenario {
+    const base = withoutEpilogue(random, 'anti-entropy alone');
+    const node = { ...base.node, healing: { bytesPerSecondMax: 20_000 } };
+    return { ...base, node, simulation: 'controls', blocked: [] };
+  },
+
+  /** Runs one store and no cluster, so only the scenario's `limits` and `digestLayout` apply. */
+  storage: (random): Scenario => ({
+    ...recordsScenario(random),
+    simulation: 'storage',
+    limits: { trimmedAppendsMax: random.of([10, 1000]) },
+    digestLayout: { segmentSize: random.of([5, 20, 250]), fanout: 4 },
+  }),
+
+  blocks(random): Scenario {
+    const base =
+      SCENARIOS[
+        random.weighted({ records: 4, partitions: 1, retention: 1, search: 1, members: 1, consumers: 1 })
+      ](random);
+    return onBlockStores(base, random);
+  },
+
+  /** Refills replaced disks and new members, which receive their records as compressed blocks. */
+  refills(random): Scenario {
+    const base = withoutEpilogue(random, 'anti-entropy alone');
+    const members = { founders: 3, zones: {}, sizeMin: 3, factorMin: 3, losesNodes: false };
+    return {
+      ...base,
+      ...(random.chance(0.3)
+        ? { members, nodeIds: NODE_IDS.slice(0, 4) }
+        : { nodeIds: NODE_IDS.slice(0, 3) }),
+      hasBlockStore: true,
+      hasLogs: true,
+      node: { ...base.node, replicationFactor: 3 },
+      limits: { snapshotRecordsMax: 4, streamedRecordsMin: 2, fillPageRecords: 8 },
+      digestLayout: { segmentSize: 5, fanout: 8 },
+      callsMax: 1000,
+      partitions: ['strict-1', 'trimmed-1'],
+      thinkMsMax: 200,
+      hasScans: false,
+      faultKinds: ['disk lost', 'disk lost', random.of(TRANSIENT_FAULTS)],
+      blocked: [],
+    };
+  },
+
+  columns: (random): Scenario => ({ ...onBlockStores(SCENARIOS.search(random), random), hasLogs: true }),
+
+  rules(random): Scenario {
+    const base = SCENARIOS[random.weighted({ retention: 5, members: 1 })](random);
+    const scenario: Scenario = {
+      ...base,
+      simulation: 'rules',
+      node: { ...base.node, readRepair: 'blocking', retention: { intervalMs: random.of([80, 400]) } },
+      partitions: ['kept-1', 'kept-keys'],
+      // The coordinators of a split cluster take seconds to notice it.
+      durationMs: base.durationMs + (base.blocked.length > 0 ? 4000 : 0),
+      thinkMsMax: Math.max(base.thinkMsMax, 40),
+      clockSkewMs: 20,
+      areHintsSafe: false,
+    };
+    return random.chance(0.2) ? onBlockStores(scenario, random) : scenario;
+  },
+
+  /** One lasting fault of one node. Timeouts and limits are the defaults, because I24 promises progress with those. */
+  degraded(random): Scenario {
+    const nodeIds = NODE_IDS.slice(0, random.of([3, 3, 4, 5]));
+    const replicationFactor = random.of([3, nodeIds.length]);
+    const degradation = degradationOf(random, nodeIds, replicationFactor);
+    return {
+      ...withoutEpilogue(random, 'hints and anti-entropy'),
+      simulation: 'degraded',
+      degradation,
+      nodeIds,
+      node: { replicationFactor, access: 'open' },
+      limits: {},
+      callsMax: 1000,
+      pageRecordsMax: undefined,
+      clients: 3,
+      partitions: Object.values(degradation.partitions),
+      keys: [...'mnopqrstuxyz'],
+      ...loadOf(degradation, random),
+      clientTimeoutMs: 5000,
+      faultKinds: [],
+      faults: 0,
+      blocked: [],
+      latency: undefined,
+    };
+  },
+
+  idempotency(random): Scenario {
     const base = random.chance(0.15)
       ? SCENARIOS.members(random)
-      : recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]), 'keyed-1');
+      : withoutEpilogue(random, random.of([HEALINGS[0], HEALINGS[2]]), 'keyed-1');
     return {
       ...base,
       simulation: 'idempotency',
@@ -424,12 +424,68 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       limits: {},
       partitions: ['keyed-1'],
       areHintsSafe: false,
-      epilogue: 'no epilogue',
     };
   },
 
+  /**
+   * A short run without faults, followed by the return of a replaced store. Random faults seldom hit one node in the
+   * order that this needs.
+   */
+  rollbacks(random): Scenario {
+    const base = recordsScenario(random, 'hints and anti-entropy');
+    return {
+      ...base,
+      nodeIds: NODE_IDS.slice(0, 3),
+      node: { ...base.node, replicationFactor: 3 },
+      durationMs: 500,
+      faults: 0,
+      blocked: [],
+      epilogue: 'old store returns',
+    };
+  },
+
+  'late-jobs': (random): Scenario => ({ ...SCENARIOS.rollbacks(random), epilogue: 'late job' }),
+
+  /**
+   * Faults that leave sockets open but useless. Timeouts are the defaults, because I28 promises recovery with those.
+   */
+  reconnection: (random): Scenario => ({
+    ...SCENARIOS.rollbacks(random),
+    node: { replicationFactor: 3, access: 'open' },
+    callsMax: 1000,
+    clientTimeoutMs: 5000,
+    durationMs: 3000,
+    faultKinds: [...SOCKET_FAULTS, 'client cut off'],
+    faults: 5,
+    epilogue: 'reconnection',
+  }),
+
+  /**
+   * Checks the times at which replicas were verified equal, and the healing history. Runs are long and quiet, because a
+   * verified time takes several polls to advance.
+   */
+  proof(random): Scenario {
+    const base = withoutEpilogue(random, random.of([HEALINGS[0], HEALINGS[2]]));
+    return {
+      ...base,
+      simulation: 'proof',
+      node: { ...base.node, access: 'open', scrub: { pauseMs: 3000 } },
+      clients: 2,
+      durationMs: random.between(12_000, 24_000),
+      thinkMsMax: random.of([400, 1200]),
+      blocked: [],
+    };
+  },
+
+  erasure(random): Scenario {
+    const base: Scenario = { ...SCENARIOS.idempotency(random), simulation: 'erasure' };
+    return random.chance(0.4) ? onBlockStores(base, random) : base;
+  },
+
+  wipes: (random): Scenario => ({ ...SCENARIOS.storage(random), simulation: 'wipes' }),
+
   /** Conditional writes. In most runs, several nodes keep taking the partition over from each other. */
-  serial(random) {
+  serial(random): Scenario {
     const partitions = ['strict-1@serial', 'trimmed-1@serial'] as const;
     const base = random.chance(0.2)
       ? SCENARIOS.members(random)
@@ -458,118 +514,32 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     return random.chance(0.05) ? onBlockStores(scenario, random) : scenario;
   },
 
-  /** Runs one store and no cluster, so only the scenario's `limits` and `digestLayout` apply. */
-  storage: (random) => ({
-    ...recordsScenario(random),
-    simulation: 'storage',
-    limits: { trimmedAppendsMax: random.of([10, 1000]) },
-    digestLayout: { segmentSize: random.of([5, 20, 250]), fanout: 4 },
-  }),
-
-  wipes: (random) => ({ ...SCENARIOS.storage(random), simulation: 'wipes' }),
-
-  erasure(random) {
-    const base: Scenario = { ...SCENARIOS.idempotency(random), simulation: 'erasure' };
-    return random.chance(0.4) ? onBlockStores(base, random) : base;
+  /** Every kind of reader, beside the workload of another simulation. A quarter of the runs have five replicas. */
+  readers(random): Scenario {
+    const kinds = { records: 6, members: 2, serial: 2, consumers: 1, retention: 1, erasure: 1, blocks: 0.5 };
+    const kind = random.weighted(kinds);
+    const hasFive = kind !== 'members' && random.chance(0.25);
+    let base = SCENARIOS[kind](random);
+    while (hasFive && base.node.replicationFactor < 5) base = SCENARIOS[kind](random);
+    // The positions that one call of a worker reads or writes do not fit into the smallest queues.
+    const queues =
+      base.limits.readQueueMax === undefined ? {} : { readQueueMax: 32, writeQueueBytesMax: 8000 };
+    const limits = { ...base.limits, ...queues, deliveredRunsMax: random.of([1, 1024]) };
+    // Readers multiply the messages of each write. Only two coordinators need a high rate, to overtake each other.
+    const thinkMsMax = Math.max(base.thinkMsMax, base.blocked.length > 0 ? 16 : 120);
+    return { ...base, limits, thinkMsMax, hasAllReaders: true };
   },
+} satisfies Record<string, (random: Random) => Scenario>;
 
-  blocks(random) {
-    const base =
-      SCENARIOS[
-        random.weighted({ records: 4, partitions: 1, retention: 1, search: 1, members: 1, consumers: 1 })
-      ](random);
-    return onBlockStores(base, random);
-  },
-
-  columns: (random) => ({ ...onBlockStores(SCENARIOS.search(random), random), hasLogs: true }),
-
-  /** One lasting fault of one node. Timeouts and limits are the defaults, because I24 promises progress with those. */
-  degraded(random) {
-    const nodeIds = NODE_IDS.slice(0, random.of([3, 3, 4, 5]));
-    const replicationFactor = random.of([3, nodeIds.length]);
-    const degradation = degradationOf(random, nodeIds, replicationFactor);
-    return {
-      ...recordsScenario(random, 'hints and anti-entropy'),
-      simulation: 'degraded',
-      degradation,
-      nodeIds,
-      node: { replicationFactor, access: 'open' },
-      limits: {},
-      callsMax: 1000,
-      pageRecordsMax: undefined,
-      clients: 3,
-      partitions: Object.values(degradation.partitions),
-      keys: [...'mnopqrstuxyz'],
-      ...loadOf(degradation, random),
-      clientTimeoutMs: 5000,
-      faultKinds: [],
-      faults: 0,
-      blocked: [],
-      latency: undefined,
-      epilogue: 'no epilogue',
-    };
-  },
-
-  /**
-   * A short run without faults, followed by the return of a replaced store. Random faults seldom hit one node in the
-   * order that this needs.
-   */
-  rollbacks(random) {
-    const base = recordsScenario(random, 'hints and anti-entropy');
-    return {
-      ...base,
-      nodeIds: NODE_IDS.slice(0, 3),
-      node: { ...base.node, replicationFactor: 3 },
-      durationMs: 500,
-      faults: 0,
-      blocked: [],
-      epilogue: 'old store returns',
-    };
-  },
-
-  'late-jobs': (random) => ({ ...SCENARIOS.rollbacks(random), epilogue: 'late job' }),
-
-  /**
-   * Faults that leave sockets open but useless. Timeouts are the defaults, because I28 promises recovery with those.
-   */
-  reconnection: (random) => ({
-    ...SCENARIOS.rollbacks(random),
-    node: { replicationFactor: 3, access: 'open' },
-    callsMax: 1000,
-    clientTimeoutMs: 5000,
-    durationMs: 3000,
-    faultKinds: [...SOCKET_FAULTS, 'client cut off'],
-    faults: 5,
-    epilogue: 'reconnection',
-  }),
-
-  /** Refills replaced disks and new members, which receive their records as compressed blocks. */
-  refills(random) {
-    const base = recordsScenario(random, 'anti-entropy alone');
-    const members = { founders: 3, zones: {}, sizeMin: 3, factorMin: 3, losesNodes: false };
-    return {
-      ...base,
-      ...(random.chance(0.3)
-        ? { members, nodeIds: NODE_IDS.slice(0, 4) }
-        : { nodeIds: NODE_IDS.slice(0, 3) }),
-      hasBlockStore: true,
-      hasLogs: true,
-      node: { ...base.node, replicationFactor: 3 },
-      limits: { snapshotRecordsMax: 4, streamedRecordsMin: 2, fillPageRecords: 8 },
-      digestLayout: { segmentSize: 5, fanout: 8 },
-      callsMax: 1000,
-      partitions: ['strict-1', 'trimmed-1'],
-      thinkMsMax: 200,
-      hasScans: false,
-      faultKinds: ['disk lost', 'disk lost', random.of(TRANSIENT_FAULTS)],
-      blocked: [],
-      epilogue: 'no epilogue',
-    };
-  },
-};
+export type Simulation = keyof typeof SCENARIOS;
+export const SIMULATIONS = Object.keys(SCENARIOS) as readonly Simulation[];
 
 export function scenarioOf(simulation: Simulation, seed: number): Scenario {
   return SCENARIOS[simulation](new Random(seed));
+}
+
+function withoutEpilogue(...settings: Parameters<typeof recordsScenario>): Scenario {
+  return { ...recordsScenario(...settings), epilogue: 'no epilogue' };
 }
 
 function recordsScenario(

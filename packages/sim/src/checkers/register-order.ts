@@ -32,8 +32,9 @@ export interface RegisterOrder {
 
 /** Searches for a linearization of one register's operations. The register is absent before its first write. */
 export function orderRegister(intervals: readonly Interval[]): RegisterOrder {
-  const { puts, deletes, absences, impossible } = unitsOf(intervals);
-  if (impossible.length > 0) return { linearizable: false, order: [] };
+  const units = unitsOf(intervals);
+  if (units === undefined) return { linearizable: false, order: [] };
+  const { puts, deletes, absences } = units;
   const taken = new Set<Unit>();
   const ended = [...puts, ...deletes, ...absences].filter(({ end }) => end !== Number.POSITIVE_INFINITY);
   const left = new UnitQueue(ended, 'end', taken);

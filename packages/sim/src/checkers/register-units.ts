@@ -33,8 +33,6 @@ export interface RegisterUnits {
   readonly deletes: readonly Unit[];
   /** Gets that found nothing. */
   readonly absences: readonly Unit[];
-  /** Gets that fit no linearization, each with the put of its value, if any. */
-  readonly impossible: readonly Interval[];
 }
 
 /** Returns the intervals of successful gets and of writes that may have taken effect. */
@@ -48,7 +46,8 @@ export function intervalsOf(operations: readonly Operation[]): Interval[] {
     }));
 }
 
-export function unitsOf(intervals: readonly Interval[]): RegisterUnits {
+/** Returns undefined if a get fits no linearization, because no put of its value began before it ended. */
+export function unitsOf(intervals: readonly Interval[]): RegisterUnits | undefined {
   const ofKind = (op: Operation['op']) => intervals.filter(({ operation }) => operation.op === op);
   const deletes = ofKind('delete').map((interval) => unitOf('delete', [interval]));
   const gets = ofKind('get');
@@ -58,19 +57,14 @@ export function unitsOf(intervals: readonly Interval[]): RegisterUnits {
   const found = gets.filter(({ operation }) => operation.value !== null);
   const readsOf = Map.groupBy(found, ({ operation }) => operation.value);
   const puts: Unit[] = [];
-  const impossible: Interval[] = [];
   for (const put of ofKind('put')) {
     const reads = readsOf.get(put.operation.value) ?? [];
     readsOf.delete(put.operation.value);
-    const tooEarly = reads.find(({ end }) => end < put.start);
-    if (tooEarly !== undefined) impossible.push(put, tooEarly);
+    if (reads.some(({ end }) => end < put.start)) return undefined;
     // An unobserved put with an unknown outcome adds no constraint: it may never have happened.
-    else if (reads.length > 0 || put.end !== Number.POSITIVE_INFINITY) {
-      puts.push(unitOf('put', [put, ...reads]));
-    }
+    if (reads.length > 0 || put.end !== Number.POSITIVE_INFINITY) puts.push(unitOf('put', [put, ...reads]));
   }
-  for (const reads of readsOf.values()) impossible.push(...reads.slice(0, 1));
-  return { puts, deletes, absences, impossible };
+  return readsOf.size === 0 ? { puts, deletes, absences } : undefined;
 }
 
 /** Builds a unit. Its reads are sorted by start time, which preserves their real-time order. */

@@ -74,14 +74,14 @@ interface Issued {
   readonly isRetried: boolean;
   readonly tick: number;
   outcome: 'pending' | 'ok' | 'fail' | 'unknown';
-  acknowledgedTick: number | undefined;
+  acknowledgedTick?: number;
   /** When a completed scan first returned this write while it was unacknowledged. */
-  shownTick: number | undefined;
+  shownTick?: number;
 }
 
 interface KeyState {
-  highest: KeyWrite | undefined;
-  highestDelete: Version | undefined;
+  highest?: KeyWrite;
+  highestDelete?: Version;
   /** The number of writes that are pending or have an unknown outcome, and of deletes among them. */
   open: number;
   openDeletes: number;
@@ -118,15 +118,7 @@ export class ScanJudge {
       known.open++;
       if (value === null) known.openDeletes++;
     }
-    if (value !== null)
-      state.issued.set(value, {
-        key,
-        isRetried,
-        tick,
-        outcome: 'pending',
-        acknowledgedTick: undefined,
-        shownTick: undefined,
-      });
+    if (value !== null) state.issued.set(value, { key, isRetried, tick, outcome: 'pending' });
   }
 
   acknowledge(
@@ -195,11 +187,10 @@ export class ScanJudge {
   judge(start: ScanStart, records: readonly ScannedRecord[], extent: ScanExtent): void {
     const state = this.#state(start.partition);
     const to = extent.isWhole ? undefined : records.at(-1)?.version;
-    const byValue = new Map<string, ScannedRecord>();
     this.#scans++;
     const mayEndWithKeys = extent.isReverse === true && !extent.isOnePage && start.from === undefined;
     this.#checkOrder(start, mayEndWithKeys ? withoutListedKeys(records) : records);
-    this.#checkRecords(state, start, records, byValue);
+    const byValue = this.#checkRecords(state, start, records);
     this.#checkAppends(state, start, byValue, to);
     this.#checkKeys(state, start, records, { ...extent, to });
     this.#checkShown(state, start, byValue, extent);
@@ -229,13 +220,13 @@ export class ScanJudge {
     }
   }
 
-  /** Checks each record alone and against the rest of the scan. Fills `byValue`. */
+  /** Checks each record alone and against the rest of the scan. Returns the records by value. */
   #checkRecords(
     state: PartitionState,
     { partition, tick, from, keys }: ScanStart,
     records: readonly ScannedRecord[],
-    byValue: Map<string, ScannedRecord>,
-  ): void {
+  ): Map<string, ScannedRecord> {
+    const byValue = new Map<string, ScannedRecord>();
     const ofKey = new Map<string, ScannedRecord>();
     for (const record of records) {
       const { version, key, value } = record;
@@ -266,6 +257,7 @@ export class ScanJudge {
       if (key !== null) ofKey.set(key, record);
       byValue.set(value, record);
     }
+    return byValue;
   }
 
   #checkAppends(
@@ -373,13 +365,7 @@ function withoutListedKeys(records: readonly ScannedRecord[]): readonly ScannedR
 }
 
 function keyState({ keys }: PartitionState, key: string): KeyState {
-  return keys.getOrInsertComputed(key, () => ({
-    highest: undefined,
-    highestDelete: undefined,
-    open: 0,
-    openDeletes: 0,
-    lastTick: 0,
-  }));
+  return keys.getOrInsertComputed(key, () => ({ open: 0, openDeletes: 0, lastTick: 0 }));
 }
 
 /** Inserts in version order, searching from the end, where most appends belong. */

@@ -14,11 +14,6 @@ export interface Versioned {
   readonly version: Version;
 }
 
-interface Inversion {
-  readonly earlier: Operation;
-  readonly later: Operation;
-}
-
 export interface VersionOrder {
   /** Operations that set the lower bound. Only successful ones count, as only they have a known end. */
   readonly earlier: readonly Versioned[];
@@ -29,20 +24,8 @@ export interface VersionOrder {
 }
 
 /** Counts the `later` operations as checked and reports each one that violates the bound. */
-export function judgeOrder(builder: ReportBuilder, order: VersionOrder): void {
-  builder.checked += order.later.length;
-  for (const { earlier, later } of inversionsOf(order)) {
-    builder.found(() => ({
-      partition: later.partition,
-      key: later.key,
-      message: `${describeOperation(later)}, although ${describeOperation(earlier)}`,
-      operations: [earlier, later],
-    }));
-  }
-}
-
-/** Yields each `later` operation whose version is too low for one that ended before it started. */
-function* inversionsOf({ earlier, later, equal }: VersionOrder): Generator<Inversion> {
+export function judgeOrder(builder: ReportBuilder, { earlier, later, equal }: VersionOrder): void {
+  builder.checked += later.length;
   const ended = earlier
     .flatMap(({ operation, version }) =>
       operation.outcome === 'ok' && operation.end !== null
@@ -59,7 +42,14 @@ function* inversionsOf({ earlier, later, equal }: VersionOrder): Generator<Inver
     }
     if (highest === undefined) continue;
     const order = compareVersions(highest.version, version);
-    if (order > 0 || (order === 0 && !equal)) yield { earlier: highest.operation, later: operation };
+    if (order < 0 || (order === 0 && equal)) continue;
+    const before = highest.operation;
+    builder.found(() => ({
+      partition: operation.partition,
+      key: operation.key,
+      message: `${describeOperation(operation)}, although ${describeOperation(before)}`,
+      operations: [before, operation],
+    }));
   }
 }
 

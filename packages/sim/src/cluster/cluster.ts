@@ -28,7 +28,7 @@ export class Cluster {
   readonly #urls: Readonly<Record<string, string>>;
 
   constructor(world: World, scenario: Scenario) {
-    const { nodeIds, members, callsMax } = scenario;
+    const { nodeIds, members } = scenario;
     const peers = Object.fromEntries(nodeIds.map((id, i) => [id, `http://127.0.0.1:${7001 + i}`]));
     const network = new Network(world, (url) => nodeIds.find((id) => peers[id] === url) ?? url);
     this.world = world;
@@ -54,17 +54,7 @@ export class Cluster {
         zone: members?.zones[id],
         secret: SECRET,
       };
-      return new Machine({
-        hidesCondition: scenario.blocked.length > 0,
-        world,
-        network,
-        node,
-        callsMax,
-        hasBlockStore: scenario.hasBlockStore,
-        hasLogs: scenario.hasLogs,
-        keepsHistory: scenario.simulation === 'proof',
-        isRemoved: () => this.isRemoved(id),
-      });
+      return new Machine({ world, network, node, scenario, isRemoved: () => this.isRemoved(id) });
     });
     this.membership = this.#membership;
   }
@@ -100,12 +90,11 @@ export class Cluster {
    * membership change, these are the old replicas.
    */
   replicasOf(partition: string, replicationFactor = this.#membership.roster.replicationFactor): Machine[] {
-    const preferred =
-      this.#preferred.get(partition) ??
+    const preferred = this.#preferred.getOrInsertComputed(partition, () =>
       rankedMembers(partition, this.#membership.roster.members).flatMap((id) =>
         this.machines.filter((machine) => machine.id === id),
-      );
-    this.#preferred.set(partition, preferred);
+      ),
+    );
     return preferred.slice(0, replicationFactor);
   }
 
@@ -135,6 +124,12 @@ export class Cluster {
 
   othersThan(machine: Machine): Machine[] {
     return this.members.filter((other) => other !== machine);
+  }
+
+  /** Lets a host connect only to the nodes `ids`. */
+  confine(host: string, ids: readonly string[]): void {
+    const others = this.scenario.nodeIds.filter((id) => !ids.includes(id));
+    this.network.refuse(others.map((id) => `${host}=>${id}` as const));
   }
 
   /** Opens a connection to one node, from a host that no fault cuts off. */

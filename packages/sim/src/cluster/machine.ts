@@ -18,6 +18,7 @@ import {
 } from '@mendlog/node/internal';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { BlockStore } from '@mendlog/storage/engine';
+import type { Scenario } from '../scenario.ts';
 import { BlockVolume } from '../storage/block-volume.ts';
 import type { Network } from '../world/network.ts';
 import { type ClockError, SimProcess } from '../world/process.ts';
@@ -55,22 +56,12 @@ export const NO_CHECKS: NodeObserver = {
 };
 
 export interface MachineOptions {
-  /**
-   * Omits the node's condition (the state of its links and disk) from heartbeat responses.
-   * Nodes that reach different peers then keep coordinating the same partition at once.
-   */
-  readonly hidesCondition: boolean;
   readonly world: World;
   readonly network: Network;
   readonly node: NodeOptions;
   /** The machine's name in the network. Defaults to the node's ID. */
   readonly host?: string;
-  /** The maximum number of calls in flight on one connection. */
-  readonly callsMax: number;
-  readonly hasBlockStore: boolean | undefined;
-  readonly hasLogs: boolean | undefined;
-  /** Whether the node records the healing history and polls for proof that replicas are equal, as real nodes do. */
-  readonly keepsHistory: boolean;
+  readonly scenario: Pick<Scenario, 'simulation' | 'callsMax' | 'blocked' | 'hasBlockStore' | 'hasLogs'>;
   /** Whether the cluster has removed this node, in which case it is expected to fail to start. */
   readonly isRemoved: () => boolean;
 }
@@ -113,17 +104,18 @@ export class Machine {
    * failure to start is a violation, unless the node has been removed.
    */
   start(onFailure?: (error: unknown) => void): Promise<void> {
-    const { world, network, callsMax } = this.#options;
+    const { world, network, scenario } = this.#options;
+    const { callsMax, hasBlockStore, hasLogs } = scenario;
     if (this.process !== undefined || this.isHeldDown) return Promise.resolve();
     const { disk, observer } = this;
     if (observer === undefined) throw new TypeError('a machine needs an observer before it starts');
     // A store cannot be created on a full disk, so a supervisor keeps trying.
-    if (this.#options.hasBlockStore && disk.volume === undefined && disk.isFull)
+    if (hasBlockStore && disk.volume === undefined && disk.isFull)
       return world.scheduler.sleep(RESTART_MS).then(() => this.start(onFailure));
     const process = new SimProcess(world, this.id, this.clock);
     this.process = process;
     const store = new SimStore(disk, process, observer);
-    if (this.#options.hasBlockStore) disk.volume ??= new BlockVolume(world, undefined, this.#options.hasLogs);
+    if (hasBlockStore) disk.volume ??= new BlockVolume(world, undefined, hasLogs);
     const blockStore = disk.volume && openMirrored(disk.volume, { world, disk, process, observer });
     this.blockStore = blockStore;
     const storage = {
@@ -153,7 +145,8 @@ export class Machine {
           secrets: { hashSecret: secrets.meant, accepted: [secrets.meant], sealed: [] },
         }),
         openSideFile: sideFilesOn(disk, process),
-        ...(this.#options.keepsHistory && {
+        // Only here do nodes record the healing history and poll for proof that replicas are equal, as real nodes do.
+        ...(scenario.simulation === 'proof' && {
           openHistory: (context) => new NodeHealingHistory(sideFilesOn(disk, process), context),
           startVerifiedTimesTask: (replica) => startVerifiedTimesTask(replica, sideFilesOn(disk, process)),
         }),
@@ -237,8 +230,12 @@ export class Machine {
     return Promise.race([work, new Promise<void>((resolve) => this.process?.onExit(resolve))]);
   }
 
+  /**
+   * In a run with blocked connections, omits the node's condition (the state of its links and disk) from heartbeat
+   * responses. Nodes that reach different peers then keep coordinating the same partition at once.
+   */
   #editHeartbeats(handlers: NodeHandlers['peer']): void {
-    if (!this.#options.hidesCondition) return;
+    if (this.#options.scenario.blocked.length === 0) return;
     const { heartbeat } = handlers;
     Object.assign(handlers, {
       heartbeat: async (...call: Parameters<typeof heartbeat>) => ({

@@ -68,10 +68,7 @@ export class FaultInjector {
     const kind = random.of(scenario.faultKinds);
     const machine = random.of(machines);
     const durationMs = random.of([80, 400, 1600, 3600]) * (0.5 + random.unit());
-    let end = (): void => {};
-    const over = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: over, resolve: end } = Promise.withResolvers<void>();
     await scheduler.sleep(random.below(scenario.durationMs * 0.9));
     if (!(await this.#when(() => !this.#isExclusive))) return;
     this.#ends.add(end);

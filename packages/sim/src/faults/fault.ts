@@ -49,11 +49,14 @@ export function connectionsFrom(here: readonly string[], there: readonly string[
   return here.flatMap((a) => there.map((b): Link => `${a}=>${b}`));
 }
 
+/** Returns the links between a machine and all other nodes and clients. */
+export function linksOf({ scenario, clientHosts }: Cluster, { id }: Machine): Link[] {
+  return linksBetween([id], [...scenario.nodeIds.filter((other) => other !== id), ...clientHosts]);
+}
+
 /** Cuts a machine off from all nodes and clients. Returns a function that reconnects it. */
-export function isolate({ network, scenario, clientHosts }: Cluster, { id }: Machine): () => void {
-  return network.cut(
-    linksBetween([id], [...scenario.nodeIds.filter((other) => other !== id), ...clientHosts]),
-  );
+export function isolate(cluster: Cluster, machine: Machine): () => void {
+  return cluster.network.cut(linksOf(cluster, machine));
 }
 
 /**

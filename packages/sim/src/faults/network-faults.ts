@@ -1,7 +1,7 @@
 /** Network faults: partitions, firewalls, resets, half-open connections, stale DNS names, delays and slow links. */
 import type { Link } from '../world/network.ts';
 import { type LinkShape, MBIT_BYTES } from '../world/wire.ts';
-import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween } from './fault.ts';
+import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween, linksOf } from './fault.ts';
 import type { NETWORK_FAULTS, SOCKET_FAULTS } from './fault-kinds.ts';
 import { stranger } from './stranger.ts';
 
@@ -97,11 +97,9 @@ function someConnectionsTo({ cluster: { scenario, clientHosts }, random, machine
 
 /** Applies a rate limit or a delay to most links of one node, choosing each direction independently. */
 function shape(context: FaultContext, how: LinkShape): Promise<void> {
-  const { network, scenario, clientHosts } = context.cluster;
-  const { id } = context.machine;
-  const hosts = [...scenario.nodeIds.filter((other) => other !== id), ...clientHosts];
-  const links = linksBetween([id], hosts).filter(() => context.random.chance(0.7));
-  return lasting(context, () => network.shape(links, how));
+  const { cluster, machine, random } = context;
+  const links = linksOf(cluster, machine).filter(() => random.chance(0.7));
+  return lasting(context, () => cluster.network.shape(links, how));
 }
 
 function cut(context: FaultContext, links: readonly Link[]): Promise<void> {

@@ -59,11 +59,7 @@ function secondCluster({ world, network, scenario, machines }: Cluster, firstPor
       network,
       host,
       node: { ...nodeOptions, peers, listen: new URL(host).host },
-      callsMax: scenario.callsMax,
-      hidesCondition: false,
-      hasBlockStore: false,
-      hasLogs: false,
-      keepsHistory: false,
+      scenario: { simulation: 'records', callsMax: scenario.callsMax, blocked: [] },
       isRemoved: () => false,
     });
     machine.observer = observer;

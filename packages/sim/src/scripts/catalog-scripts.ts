@@ -59,7 +59,7 @@ export const CATALOG_SCRIPTS: Scripts = {
   },
 
   async 'a partition does not move away from a record that is written during the change'(world) {
-    const s = await startWithOneReplica(world, 'abc');
+    const s = await startWithoutSync(world, 'abc', 1);
     // The proposer has found the partition empty by the time that it asks for acceptances.
     const finish = await holdProposal(s, 'bc', () => createOnThree(s, 'a'));
     recordOf(await s.client('a').put('key'));
@@ -68,7 +68,7 @@ export const CATALOG_SCRIPTS: Scripts = {
   },
 
   async 'a replica serves no read for a coordinator that has missed a new replication factor'(world) {
-    const s = await startWithOneReplica(world, 'abcd');
+    const s = await startWithoutSync(world, 'abcd', 1);
     s.refuse('d', 'peer.mergeCatalog');
     required(await createOnThree(s, 'a'), 'the partition was not created');
     await putWithoutFirstReplica(s);
@@ -76,7 +76,7 @@ export const CATALOG_SCRIPTS: Scripts = {
   },
 
   async 'a replica serves no read while it does not know whether its partition has moved'(world) {
-    const s = await startWithOneReplica(world, 'abc');
+    const s = await startWithoutSync(world, 'abc', 1);
     s.refuseIf('a', ['peer.mergeCatalog'], isAnnouncement);
     // The entry is committed, although its proposer reports an unknown outcome.
     await createOnThree(s, 'b');
@@ -86,7 +86,10 @@ export const CATALOG_SCRIPTS: Scripts = {
   },
 };
 
-/** Starts a cluster whose nodes do not fetch each other's catalogs, so that they learn entries only from proposers. */
+/**
+ * Starts a cluster whose nodes do not fetch each other's catalogs, so that they learn entries only from proposers. With a
+ * factor of one, `a` is the only replica of the partition, until that is created with more.
+ */
 async function startWithoutSync(
   world: World,
   ids: string,
@@ -106,11 +109,6 @@ async function startWithPartition(world: World, ids: string): Promise<ScriptedCl
   const s = await startWithoutSync(world, ids, 3);
   await s.node('a').replica.changes.create(PARTITION, {});
   return s;
-}
-
-/** Starts a cluster in which `a` is the only replica of the partition, until that is created with more. */
-function startWithOneReplica(world: World, ids: string): Promise<ScriptedCluster> {
-  return startWithoutSync(world, ids, 1);
 }
 
 /** Sets a limit with the node `id` as the proposer. Resolves to whether that succeeded. */

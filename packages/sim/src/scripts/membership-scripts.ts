@@ -9,7 +9,6 @@ import {
   required,
   ScriptedCluster,
   type Scripts,
-  type Settings,
 } from './scripted-cluster.ts';
 
 export const MEMBERSHIP_SCRIPTS: Scripts = {
@@ -141,13 +140,9 @@ export const MEMBERSHIP_SCRIPTS: Scripts = {
 };
 
 /** The first `founders` nodes form the cluster and are all replicas. The others wait to be added. */
-function settingsOf(founders: number): Settings {
-  const members = { founders, zones: {}, sizeMin: 1, factorMin: 1, losesNodes: false };
-  return { members, node: { ...NO_HEALING, replicationFactor: founders } };
-}
-
 function startFounders(world: World, ids: string, founders: number): Promise<ScriptedCluster> {
-  return ScriptedCluster.start(world, ids, settingsOf(founders));
+  const members = { founders, zones: {}, sizeMin: 1, factorMin: 1, losesNodes: false };
+  return ScriptedCluster.start(world, ids, { members, node: { ...NO_HEALING, replicationFactor: founders } });
 }
 
 /** Begins a change, and keeps it in its joint phase until the returned function is called. */

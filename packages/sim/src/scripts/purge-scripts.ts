@@ -1,4 +1,4 @@
-/** Scripts in which a deleted key could return, or a live one vanish, when tombstones are purged. */
+/** Scripts in which a deleted key could return, or a live one vanish, when tombstones are purged, and of erases. */
 import { Disk, type StoredRecord } from '../cluster/disk.ts';
 import type { Operation } from '../history/history-line.ts';
 import { refuseRecords } from './replica-steps.ts';
@@ -51,6 +51,18 @@ export const PURGE_SCRIPTS: Scripts = {
     await s.until('c has recovered', () => backup.isInSync);
     await s.checkAll();
   },
+
+  async 'an acknowledged erase survives the loss of its coordinator'(world) {
+    const s = await ScriptedCluster.start(world, 'abc', { node: NO_HEALING });
+    const { partition } = s.client('a');
+    const { version } = await partition.append('secret', { consistency: 'ALL' });
+    const endRefusal = s.refuse('bc', 'peer.store', 'peer.propose');
+    const result = await partition.erase([version]).catch(() => undefined);
+    await s.stop('a', 'crash', 0);
+    endRefusal();
+    for await (const record of s.client('b').partition.scan())
+      s.expect('I30', result === undefined, `${record.version} was erased, and is read`);
+  },
 };
 
 function untilPurged(s: ScriptedCluster, tombstone: StoredRecord): Promise<void> {
@@ -71,18 +83,3 @@ async function storeAfterPurge(s: ScriptedCluster, call: () => Promise<Operation
   late.release();
   await s.sleep(50);
 }
-
-/** Scripts of erases that only some replicas store. */
-export const ERASURE_SCRIPTS: Scripts = {
-  async 'an acknowledged erase survives the loss of its coordinator'(world) {
-    const s = await ScriptedCluster.start(world, 'abc', { node: NO_HEALING });
-    const { partition } = s.client('a');
-    const { version } = await partition.append('secret', { consistency: 'ALL' });
-    const endRefusal = s.refuse('bc', 'peer.store', 'peer.propose');
-    const result = await partition.erase([version]).catch(() => undefined);
-    await s.stop('a', 'crash', 0);
-    endRefusal();
-    for await (const record of s.client('b').partition.scan())
-      s.expect('I30', result === undefined, `${record.version} was erased, and is read`);
-  },
-};

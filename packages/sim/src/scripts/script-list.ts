@@ -11,7 +11,7 @@ import { HINT_SCRIPTS } from './hint-scripts.ts';
 import { HISTORY_SCRIPTS } from './history-scripts.ts';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.ts';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.ts';
-import { ERASURE_SCRIPTS, PURGE_SCRIPTS } from './purge-scripts.ts';
+import { PURGE_SCRIPTS } from './purge-scripts.ts';
 import { READ_SCRIPTS } from './read-scripts.ts';
 import { REGISTER_SCRIPTS } from './register-scripts.ts';
 import { REGRESSION_SCRIPTS } from './regression-scripts.ts';
@@ -22,7 +22,7 @@ import { SERIAL_SCRIPTS } from './serial-scripts.ts';
 import { STORAGE_SCRIPTS } from './storage-scripts.ts';
 import { TAIL_SCRIPTS } from './tail-scripts.ts';
 import { TOKEN_SCRIPTS } from './token-scripts.ts';
-import { LATE_PUT_SCRIPTS, WRITE_SCRIPTS } from './write-scripts.ts';
+import { WRITE_SCRIPTS } from './write-scripts.ts';
 
 export const SCRIPTS: Scripts = {
   ...WRITE_SCRIPTS,
@@ -31,9 +31,7 @@ export const SCRIPTS: Scripts = {
   ...SCAN_SCRIPTS,
   ...HINT_SCRIPTS,
   ...MEMBERSHIP_SCRIPTS,
-  ...LATE_PUT_SCRIPTS,
   ...HISTORY_SCRIPTS,
-  ...ERASURE_SCRIPTS,
   ...IDEMPOTENCY_SCRIPTS,
   ...SERIAL_SCRIPTS,
   ...REGISTER_SCRIPTS,

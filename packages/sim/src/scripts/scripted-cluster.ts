@@ -127,9 +127,7 @@ export class ScriptedCluster implements WorkloadContext {
 
   /** Returns a plain client on `host`, which reaches only the nodes `ids`, or else all. */
   connect(host: string, ids?: string): Client {
-    const { nodeIds } = this.cluster.scenario;
-    const others = nodeIds.filter((id) => ids?.includes(id) === false);
-    this.cluster.network.refuse(others.map((id) => `${host}=>${id}` as const));
+    this.cluster.confine(host, [...(ids ?? this.cluster.scenario.nodeIds)]);
     return this.cluster.connect(host);
   }
 
@@ -199,10 +197,8 @@ export class ScriptedCluster implements WorkloadContext {
     calls: readonly CallName[],
     matches: (input: unknown) => boolean,
   ): HeldCalls {
-    const held = { count: 0, release: (): void => {} };
-    const released = new Promise<void>((resolve) => {
-      held.release = () => resolve(end());
-    });
+    const { promise: released, resolve } = Promise.withResolvers<void>();
+    const held = { count: 0, release: (): void => resolve(end()) };
     const end = this.intercept(ids, calls, async (serve, input) => {
       if (!matches(input)) return await serve();
       const response = what === 'responses' ? { value: await serve() } : undefined;

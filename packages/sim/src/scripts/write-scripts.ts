@@ -3,6 +3,9 @@ import { MendlogError } from '@mendlog/core';
 import { delay, leaveBehind, putAt, reachFastPath, startUnhealed } from './replica-steps.ts';
 import { recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 
+/** Delays a put until after its client's next put of the key, but not beyond its deadline. */
+const DELAY_MS = 3000;
+
 export const WRITE_SCRIPTS: Scripts = {
   async 'a coordinator that has missed writes assigns a higher version'(world) {
     const s = await startUnhealed(world);
@@ -83,12 +86,7 @@ export const WRITE_SCRIPTS: Scripts = {
     recordOf(await putAt(s, 'a', 'key'));
     s.checkHistories();
   },
-};
 
-const DELAY_MS = 3000;
-
-/** Scripts of a put that reaches its coordinator within its deadline, but after its client's next put of the key. */
-export const LATE_PUT_SCRIPTS: Scripts = {
   async 'a put that its client has abandoned does not replace the next one'(world) {
     const s = await ScriptedCluster.start(world);
     const client = s.client();

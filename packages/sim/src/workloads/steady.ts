@@ -7,7 +7,6 @@ import { type Partition, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import type { TimedCall } from '../checkers/progress.ts';
 import type { ScannedRecord } from '../checkers/scan-judge.ts';
-import { connectionsFrom } from '../faults/fault.ts';
 import { versionOf } from './recorder.ts';
 import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
@@ -25,15 +24,8 @@ export class SteadyWorkload extends ClientWorkload {
   readonly #weights: SteadyOptions['weights'];
 
   constructor(number: number, context: WorkloadContext, { weights, through }: SteadyOptions) {
-    const { cluster } = context;
     const host = `client${number}`;
-    if (through !== undefined)
-      cluster.network.refuse(
-        connectionsFrom(
-          [host],
-          cluster.scenario.nodeIds.filter((id) => id !== through),
-        ),
-      );
+    if (through !== undefined) context.cluster.confine(host, [through]);
     super(context, host);
     this.name = `${host} (${through === undefined ? 'all nodes' : `only ${through}`})`;
     this.#number = number;

@@ -3,14 +3,12 @@
  * All microtasks of an event run before the next event, as in the event loop of Node.js.
  */
 
-export interface ScheduledEvent {
-  cancel(): void;
-}
+export type ScheduledEvent = Pick<Entry, 'cancel'>;
 
 /** Node.js runs the microtasks after each immediate, so one iteration of its event loop can run many events. */
 const EVENTS_PER_ITERATION = 256;
 
-class Entry implements ScheduledEvent {
+class Entry {
   readonly at: number;
   readonly order: number;
   run: (() => void) | undefined;
@@ -48,8 +46,7 @@ export class Scheduler {
 
   at(timeUs: number, run: () => void): ScheduledEvent {
     const entry = new Entry(Math.max(timeUs, this.nowUs), this.#order++, run);
-    this.#heap.push(entry);
-    this.#rise(this.#heap.length - 1);
+    this.#insert(entry);
     return entry;
   }
 
@@ -93,17 +90,9 @@ export class Scheduler {
     throw new Error(`no event is left at ${this.nowMs} ms`);
   }
 
-  #removeFirst(): void {
-    const last = this.#heap.pop();
-    if (last === undefined || this.#heap.length === 0) return;
-    this.#heap[0] = last;
-    this.#sink(0);
-  }
-
-  #rise(from: number): void {
+  #insert(entry: Entry): void {
     const heap = this.#heap;
-    const entry = heap[from] as Entry;
-    let at = from;
+    let at = heap.length;
     while (at > 0) {
       const parentAt = (at - 1) >> 1;
       const parent = heap[parentAt] as Entry;
@@ -114,10 +103,12 @@ export class Scheduler {
     heap[at] = entry;
   }
 
-  #sink(from: number): void {
+  /** Lets the last entry sink from the place of the first. */
+  #removeFirst(): void {
     const heap = this.#heap;
-    const entry = heap[from] as Entry;
-    let at = from;
+    const entry = heap.pop();
+    if (entry === undefined || heap.length === 0) return;
+    let at = 0;
     for (;;) {
       const leftAt = 2 * at + 1;
       const left = heap[leftAt];

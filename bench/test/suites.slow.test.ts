@@ -1,6 +1,6 @@
 // Runs the benchmark command at its smallest ("smoke") sizes, and checks that every row has a measurement. Speed is
 // never asserted.
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Ending, startCommand } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -147,6 +147,16 @@ describe.concurrent('bench', () => {
     const names = [...SUITES.keys()];
     const files = readdirSync(resolve(import.meta.dirname, '../src/suites'));
     expect(names.map((name) => `${name}.ts`).sort()).toEqual(files.sort());
+  });
+
+  // Knip takes the suites for entry points, and so does not check their exports.
+  test('bench: what a suite exports by name is used by another', () => {
+    const sources = [...SUITES.keys()].map((name) =>
+      readFileSync(resolve(import.meta.dirname, `../src/suites/${name}.ts`), 'utf8'),
+    );
+    const names = sources.join().match(/(?<=^export (?:async )?(?!default|async)\w+ )\w+/gm) ?? [];
+    expect(names).toContain('timeKernel');
+    expect(names.filter((name) => sources.filter((source) => source.includes(name)).length < 2)).toEqual([]);
   });
 
   test.each([

@@ -7,6 +7,8 @@ import type { Cursor } from './cursor.ts';
 export interface FollowRequest {
   readonly partition: string;
   readonly cursor: Cursor;
+  /** A state, as in Change, that the reader has had whole. In a store with that state, it needs no place, and repeats nothing. */
+  readonly knownState?: string | undefined;
   /** At a level that one replica satisfies, the reader needs no majority, and may deliver out of order. */
   readonly consistency?: Level | undefined;
   /**

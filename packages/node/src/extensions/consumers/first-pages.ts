@@ -1,6 +1,6 @@
 /** Reads the first pages of many turns together, so that their partitions share the calls between the replicas. */
 import { chunksOf } from '@mendlog/core';
-import type { FollowPage, TailSource } from '@mendlog/transport/tail';
+import type { FollowPage, FollowRequest, TailSource } from '@mendlog/transport/tail';
 import type { Turn } from './messages.ts';
 
 const BYTES_MAX = 1024 * 1024;
@@ -9,25 +9,25 @@ const AT_ONCE = 64;
 /** A partition whose replicas are slow to compare is left to its worker. */
 const WAIT_MS = 100;
 
-/** Adds pages to the turns that `isSmall` selects, as far as they fit in a response. Never rejects. */
+/** Adds pages to the turns that have a request, as far as they fit in a response. Never rejects. */
 export async function withFirstPages(
   tails: TailSource,
   turns: readonly Turn[],
-  isSmall: (turn: Turn, index: number) => boolean,
+  requests: ReadonlyMap<Turn, FollowRequest>,
 ): Promise<Turn[]> {
   const pagesOf = new Map<Turn, FollowPage[]>();
   const late = new AbortController();
   let bytes = 0;
-  const read = async (turn: Turn): Promise<void> => {
+  const read = async ([turn, request]: [Turn, FollowRequest]): Promise<void> => {
     const pages = pagesOf.getOrInsert(turn, []);
-    for await (const page of tails.follow({ partition: turn.partition, cursor: turn.cursor }, late.signal)) {
+    for await (const page of tails.follow(request, late.signal)) {
       bytes += page.packed.length;
       if (bytes > BYTES_MAX) return;
       pages.push(page);
       if (page.isCaughtUp || page.records > 0 || page.lost) return;
     }
   };
-  for (const chunk of chunksOf(turns.filter(isSmall), AT_ONCE)) {
+  for (const chunk of chunksOf([...requests], AT_ONCE)) {
     const timer = tails.runtime.setTimeout(() => late.abort(), WAIT_MS);
     await Promise.allSettled(chunk.map(read));
     tails.runtime.clearTimeout(timer);

@@ -1,7 +1,7 @@
 /** Reads and writes the positions of a pattern's consumer: when a worker gets a turn at a partition, and when it commits. */
 
 import type { MendlogError } from '@mendlog/core';
-import { type Cursor, passedTo } from '@mendlog/transport/tail';
+import { type Cursor, type FollowRequest, passedTo } from '@mendlog/transport/tail';
 import type { OriginalCaller } from '../../protocol/identity.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import { type ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.ts';
@@ -88,12 +88,16 @@ export async function grantTurns(
       return { partition, turn, ...leaseOf(progress, ignoring[i] === true, dropped) };
     }),
   );
-  const isSmall = ({ cursor }: Turn, i: number): boolean =>
-    (granted[i]?.hold.due.head ?? 0) - passedTo(cursor) <= SMALL_BACKLOG;
+  const small = new Map<Turn, FollowRequest>();
+  for (const [i, { hold, progress }] of granted.entries()) {
+    const turn = turns[i] as Turn;
+    if (hold.due.head - passedTo(turn.cursor) <= SMALL_BACKLOG)
+      small.set(turn, { partition: turn.partition, cursor: turn.cursor, knownState: progress.state });
+  }
   // A position is stored before it is handled, so that its lag shows, and purges and imports take note of it.
   // The former owner of an expired lease must find that it has lost it.
   const [withPages] = await Promise.all([
-    withFirstPages(parts.records.tails, turns, isSmall),
+    withFirstPages(parts.records.tails, turns, small),
     stored.writeProgress(
       granted.flatMap(({ id, progress, isChanged }) => (isChanged ? [[id, progress] as const] : [])),
     ),

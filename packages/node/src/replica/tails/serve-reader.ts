@@ -28,7 +28,7 @@ import { runCooperatively } from '../../common/run-cooperatively.ts';
 import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
 import type { LevelOf } from '../../protocol/record-service.ts';
 import type { CorruptionRepair } from '../../repair/anti-entropy/corruption-repair.ts';
-import { stateText } from './change-feed.ts';
+import { stateOf, stateText } from './change-feed.ts';
 import { Leveller, type LevellerParts } from './leveller.ts';
 import { counterBefore, type FreshPage, readFresh, readLate, versionOf } from './store-pages.ts';
 import type { WatchedPartition } from './watched-partition.ts';
@@ -160,15 +160,16 @@ class Reader implements Disposable {
 
   async #startWithoutPlace(end: Place, highest: number): Promise<boolean> {
     const { runtime, store, clocks } = this.#parts;
-    const { partition } = this.#request;
+    const { partition, knownState } = this.#request;
     const given = this.#cursor;
+    const backToMs = knownState === stateText(stateOf(store, partition)) ? undefined : given.timeMs;
     // The counters above the bound may be used again, by a cluster that was restored.
     let counter = Math.min(given.counter, highest);
     const witnesses = this.#watch.placesAt(counter);
     // @mutation no-time-fallback
-    if (given.timeMs === 0) counter = Math.min(counter, store.trimmedTo(partition));
-    else if (given.timeMs !== undefined)
-      counter = await runCooperatively(runtime, counterBefore(store, partition, given.timeMs, counter));
+    if (backToMs === 0) counter = Math.min(counter, store.trimmedTo(partition));
+    else if (backToMs !== undefined)
+      counter = await runCooperatively(runtime, counterBefore(store, partition, backToMs, counter));
     const [trimmedTo, purgedTo] = [store.trimmedTo(partition), store.purgedTo(partition)];
     // The records that were trimmed since may have been newer than the cursor's time, whatever their counters.
     const [from, to] = [(given.trimmedTo ?? trimmedTo) + 1, Math.min(trimmedTo, given.counter)];
@@ -184,7 +185,7 @@ class Reader implements Disposable {
       trimmedTo,
       purgedTo: Math.min(given.purgedTo ?? purgedTo, purgedTo),
     };
-    return Boolean(given.timeMs) && given.places.length > 0;
+    return Boolean(backToMs) && given.places.length > 0;
   }
 
   /**

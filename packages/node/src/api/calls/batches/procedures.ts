@@ -137,6 +137,7 @@ export const batches = {
     z.object({
       partition: PartitionId,
       cursor: CursorShape,
+      knownState: z.string().max(100).optional(),
       consistency: AnyLevel.optional(),
       here: z.enum(['unless behind', 'even if behind']).optional(),
     }),

@@ -36,6 +36,9 @@ def filter_failure(context, failure, case, response):
         return True
     if response.status_code == 412:
         return False
+    # Only the cursor from a serial partition's page can be longer than a key.
+    if "a key must be" in response.text and any(len(str((case.query or {}).get(name))) > 1024 for name in ("after", "cursor")):
+        return False
     request = f"{case.path} {case.query} {case.headers} {case.body}"
     has_condition = re.search(r"/api/(head|write-all)/|if-?(match|none-match|absent|version|head)|idempotency-?key", request, re.I)
     is_about_it = re.search(r"@serial|If-(None-)?Match|if(Absent|Version|Head)", response.text)

@@ -20,7 +20,9 @@ export function parseCursor(
 ): { position: string | undefined; snapshot?: Snapshot } {
   const [, position, head, floor] =
     new RegExp(`^(.+)${MARKS[kind]}(\\d{1,16})\\.(\\d{1,16})$`, 's').exec(text ?? '') ?? [];
-  if (position === undefined || !isSerialPartition(partition)) return { position: text };
+  if (position === undefined) return { position: text };
+  // Other partitions have no snapshots. Their keys may contain the mark, but no version does.
+  if (!isSerialPartition(partition)) return { position: kind === 'keys' ? text : position };
   return { position, snapshot: { head: Number(head), floor: Number(floor) } };
 }
 

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
+import { chunksOf } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
@@ -30,7 +31,9 @@ describe('console after damage', { timeout: 120_000 }, () => {
     await using nodes = new Nodes(folder.path, await freeBasePort());
     await nodes.start();
     await using client = createClient({ nodes: Object.values(nodes.urls), timeoutMs: 60_000 });
-    await client.partition('orders').appendAll(entries(1, 34_000), { consistency: 'ALL' });
+    // All at once, they could outlast the write timeout on a busy machine, and the history would also count hints.
+    for (const part of chunksOf(entries(1, 34_000), 1000))
+      await client.partition('orders').appendAll(part, { consistency: 'ALL' });
     await Promise.all(NODE_IDS.map((id) => nodes.end(id)));
     for (const id of NODE_IDS) for (const file of segmentsIn(join(folder.path, id))) truncateSync(file);
     await Promise.all(NODE_IDS.map((id) => nodes.startAlone(id)));

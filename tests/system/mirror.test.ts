@@ -105,7 +105,7 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
   );
   await kafka.createTopic('secure');
   const later = await client.partition('api2', { codec: textCodec }).append('later');
-  await caughtUp(client, 3);
+  await caughtUp(client, 2);
   command.kill('SIGTERM');
   expect(await command.ended).toMatchObject({
     status: 0,

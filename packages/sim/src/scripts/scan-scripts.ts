@@ -114,9 +114,12 @@ export const SCAN_SCRIPTS: Scripts = {
         { put: 'k1000', value: { balance: i } },
         { put: 'k2099', value: { balance: -i } },
       ]);
+    // Only about one query in thirty has a transfer between its reads of the two keys.
     await readBeside(transfer, async () => {
-      const { rows } = await client.query<{ sum: number }>(partition.name, '* | stats sum(balance) sum');
-      if (rows[0]?.sum !== 0) world.violated('I39', `the sum is ${rows[0]?.sum}`);
+      for (let i = 0; i < 12; i++) {
+        const { rows } = await client.query<{ sum: number }>(partition.name, '* | stats sum(balance) sum');
+        if (rows[0]?.sum !== 0) world.violated('I39', `the sum is ${rows[0]?.sum}`);
+      }
     });
   },
 

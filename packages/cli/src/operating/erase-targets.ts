@@ -23,6 +23,7 @@ import {
 import { covers } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
 import { findUnreadable, reapplyReceipts, type UnreadableRecords } from '@mendlog/transfer';
+import { unlessAborted } from '../common/signals.ts';
 import { requirePartition } from '../connection/require-partition.ts';
 import { expectPartitions, patternsOf } from '../search/partition-argument.ts';
 import { counted } from '../terminal/format-numbers.ts';
@@ -213,7 +214,10 @@ async function expectErased(
       withErasers: true,
       consistency: 'QUORUM',
     };
-    const page = await poolOf(client).read(partition, ({ call }) => call.batches.scan.query(input), signal);
+    const page = await unlessAborted(
+      signal,
+      poolOf(client).read(partition, ({ call }) => call.batches.scan.query(input), signal),
+    );
     for (const frame of decodeItems(page.packed))
       if (frameIsEraser(frame)) left.delete(victimOf(decodeFrame(frame)).version);
     from = page.next;

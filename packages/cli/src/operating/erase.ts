@@ -11,6 +11,7 @@ import type { Client, EraseReceipt } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { MendlogError, textOf, toMendlogError } from '@mendlog/core';
 import { listBackups, saveReceipt } from '@mendlog/transfer';
+import { unlessAborted } from '../common/signals.ts';
 import { connectCluster } from '../connection/connect-cluster.ts';
 import { expectConfirmation } from '../terminal/confirm-prompt.ts';
 import { counted } from '../terminal/format-numbers.ts';
@@ -113,7 +114,10 @@ async function checkBackups(
   { backups: from, reapply }: EraseCommandOptions & { readonly backups: string },
   signal: AbortSignal,
 ): Promise<void> {
-  await poolOf(client).read('', ({ call }) => call.transfer.founders.query({}), signal);
+  await unlessAborted(
+    signal,
+    poolOf(client).read('', ({ call }) => call.transfer.founders.query({}), signal),
+  );
   if (reapply) return;
   const found = await listBackups({ from, signal }).catch((thrown: unknown) => {
     if (toMendlogError(thrown).code !== 'BACKUP_INVALID') throw thrown;

@@ -41,7 +41,7 @@ export async function runExport(options: ExportCommandOptions, signal: AbortSign
     const onWarning = (warning: string) => printer.say(`warning: ${warning}`);
     const writing = writeAll(exportFromCluster(cluster.client, partition, { signal, onProgress, onWarning }));
     if (to === '-') return await writing;
-    return await writing.catch(ifInterrupted(signal, `${to} is incomplete: delete it and export again`));
+    return await writing.catch(ifInterrupted(signal, `delete ${to}, if it was begun, and export again`));
   }
   await using node = await openInsteadOfCluster({ ...options, signal });
   const [damaged] = damagedPlaces(node.dataDir);

@@ -6,6 +6,7 @@ import type { Client } from '@mendlog/client';
 import { type NodePool, poolOf } from '@mendlog/client/internal';
 import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 2000 };
 /** The maximum number of attempts per call. The pauses between them add up to about seven seconds. */
@@ -36,7 +37,7 @@ export class ClusterCalls {
   }
 
   once<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
-    return this.pool.read(partition, ({ call }) => send(call), this.signal);
+    return untilAborted(this.signal, () => this.pool.read(partition, ({ call }) => send(call), this.signal));
   }
 
   async retried<Result>(attempt: () => Promise<Result>): Promise<Result> {
@@ -44,7 +45,7 @@ export class ClusterCalls {
     for (let attempts = 1; ; attempts++) {
       this.signal?.throwIfAborted();
       try {
-        return await attempt();
+        return await untilAborted(this.signal, attempt);
       } catch (thrown) {
         const { code, retryable } = toMendlogError(thrown);
         const isTransient = retryable || code === 'CONNECTION_LOST' || code === 'WRITE_TIMEOUT';

@@ -1,5 +1,8 @@
 // Pages that tail: their cursors and schemas, how many a node serves, and how they spread over the nodes.
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { createClient, type TailedRecord } from '@mendlog/browser';
 import { LIMITS } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
@@ -10,6 +13,7 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { eventsAt } from '../../packages/browser/src/event-stream.ts';
 
 const previous = await loadRelease(PREVIOUS_RELEASE);
 const PATIENTLY = { timeout: 60_000 };
@@ -214,4 +218,31 @@ test('viewers: a page that moves between nodes of both releases during an upgrad
     await cluster.start(id);
   }
   for (const id of ['n1', 'n3', 'n2']) await expectServedBy(id);
+});
+
+test('viewers: the more event streams a node has, the less often it pings a new one (streams=400)', async () => {
+  await using cluster = await BareCluster.start(1);
+  const address = `${cluster.urlOf('n1')}/trpc/records.tail?input={"partitionId":"scores"}`;
+  await using open = new AsyncDisposableStack();
+  const announced: number[] = [];
+  for (let i = 0; i < 400; i++) {
+    const { body } = await fetch(address);
+    const chunks = open.use((body as ReadableStream).pipeThrough(new TextDecoderStream()).values());
+    let text = '';
+    while (!text.includes('}')) text += (await chunks.next()).value;
+    announced.push(Number(/"reconnectAfterInactivityMs":(\d+)/.exec(text)?.[1]));
+  }
+  expect([announced[0], announced[199], announced[399]]).toEqual([15_000, 15_000, 20_000]);
+});
+
+test('viewers: a page gives up a silent event stream after the announced time', {
+  timeout: 10_000,
+}, async () => {
+  await using server = createServer((_, response) =>
+    response.write('event: connected\ndata: {"reconnectAfterInactivityMs":50}\n\n'),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const events = eventsAt(`http://127.0.0.1:${port}`, {}, new AbortController().signal);
+  await expect(events.next()).rejects.toMatchObject({ code: 'CONNECTION_LOST' });
 });

@@ -11,7 +11,7 @@ export interface SubscriptionEvent {
   readonly data: unknown;
 }
 
-/** How long a subscription may be silent before it counts as lost. The server pings an idle one every five seconds. */
+/** How long a subscription may be silent before it counts as lost. A server with many viewers announces a longer time. */
 export const SILENCE_MS_MAX = 15_000;
 
 /**
@@ -24,8 +24,9 @@ export async function* eventsAt(
 ): AsyncGenerator<SubscriptionEvent, void, undefined> {
   const request = new AbortController();
   const abort = () => request.abort();
+  let silenceMs = SILENCE_MS_MAX;
   const inTime = <Result>(waiting: Promise<Result>): Promise<Result> => {
-    const timer = setTimeout(abort, SILENCE_MS_MAX);
+    const timer = setTimeout(abort, silenceMs);
     return waiting.finally(() => clearTimeout(timer));
   };
   signal.addEventListener('abort', abort);
@@ -42,6 +43,7 @@ export async function* eventsAt(
       if (done) break;
       parser.feed(value);
       for (const { event, id, data } of parsed.splice(0)) {
+        if (event === 'connected') silenceMs = JSON.parse(data).reconnectAfterInactivityMs ?? silenceMs;
         if (event === 'serialized-error') throw errorIn(JSON.parse(data));
         if (event === undefined && id !== undefined) yield { id, data: JSON.parse(data) };
       }

@@ -48,6 +48,8 @@ export interface CallContext {
   readonly noteRefusal?: (() => void) | undefined;
   /** Signals that the caller has stopped waiting, if the transport can detect that. */
   readonly abandonment: CallerAbandonment;
+  /** For an event stream, the least time between its pings. */
+  readonly pingMs?: number;
   /** The request size, if known. */
   readonly bytes: number;
   readonly gate: CallGate;
@@ -280,7 +282,13 @@ export interface AppRouterError extends TRPCDefaultErrorShape {
 export const t = initTRPC.context<CallContext>().create({
   isDev: false,
   // Keeps proxies from closing an idle subscription, and lets its client notice a dead one.
-  sse: { ping: { enabled: true, intervalMs: 5000 }, client: { reconnectAfterInactivityMs: 15_000 } },
+  sse({ ctx: { pingMs = 0 } }) {
+    const intervalMs = Math.max(5000, pingMs);
+    return {
+      ping: { enabled: true, intervalMs },
+      client: { reconnectAfterInactivityMs: intervalMs + 10_000 },
+    };
+  },
   errorFormatter: ({ shape, error }): AppRouterError => ({
     ...shape,
     data: { ...shape.data, mendlog: errorShapeOf(error) },

@@ -23,6 +23,7 @@ import { JsonSocketBuffers } from './json-socket-buffers.ts';
 import { refuseSocket } from './malformed-request.ts';
 import { offHeap } from './off-heap.ts';
 import { type SpreadPeers, spreadViewers } from './spread-viewers.ts';
+import { spacedPingMs } from './viewer-connections.ts';
 
 export interface JsonSocketsOptions {
   readonly runtime: Runtime;
@@ -38,9 +39,6 @@ export interface JsonSocketsOptions {
 
 /** The time between two pings of a socket, while there are few. Beats come twice as often. */
 const PING_MS = 10_000;
-/** With many sockets, it grows up to this, which is below the minute after which proxies close an idle connection. */
-const PING_MS_MAX = 50_000;
-const PINGS_PER_SECOND = 40;
 const TURNS_PER_PING = 10;
 /** Consecutive missed pings before a connection is closed. */
 const MISSED_PINGS_MAX = 2;
@@ -146,7 +144,7 @@ export class JsonSockets {
   /** The time in which every socket has a turn. */
   get #roundMs(): number {
     const { pingMs = PING_MS } = this.#options;
-    return Math.min(Math.max(pingMs / 2, (1000 * this.connections) / PINGS_PER_SECOND), PING_MS_MAX);
+    return Math.max(pingMs / 2, spacedPingMs(this.connections));
   }
 
   /** A page that gets nothing for the time in this text should send a PING. */

@@ -56,7 +56,7 @@ import { serveRest } from './rest.ts';
 import { refuse } from './rest-responses.ts';
 import type { SpreadPeers } from './spread-viewers.ts';
 import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.ts';
-import type { ViewerConnections } from './viewer-connections.ts';
+import { spacedPingMs, type ViewerConnections } from './viewer-connections.ts';
 
 /** What a server serves: the calls of each kind of connection, and the REST routes. */
 export interface Api {
@@ -183,8 +183,9 @@ export function createRequestRouter(
           : { responses: accounts.sinkOf(res, TRPC_RESPONSE_COPIES) };
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
-      const refusal = context.refusal ?? (info.type === 'subscription' ? viewers.admit(res) : undefined);
-      return trpcContext(refusal ? { ...context, refusal } : context, req, info.calls.length);
+      if (info.type !== 'subscription') return trpcContext(context, req, info.calls.length);
+      const [refusal, pingMs] = [context.refusal ?? viewers.admit(res), spacedPingMs(viewers.usage.used)];
+      return trpcContext({ ...context, refusal, pingMs }, req, info.calls.length);
     },
     responseMeta: ({ errors, info }) => ({
       headers: {

@@ -18,6 +18,14 @@ interface ViewerConnectionsOptions {
 
 /** The files that viewers leave to the rest of the process, unless that is over half of all. */
 const RESERVED_FILES = 2048;
+/** Below the minute after which proxies close an idle connection. */
+const PING_MS_MAX = 50_000;
+const PINGS_PER_SECOND = 40;
+
+/** How long to wait between two pings of each of so many viewers, so that idle ones cost little. */
+export function spacedPingMs(viewers: number): number {
+  return Math.min((1000 * viewers) / PINGS_PER_SECOND, PING_MS_MAX);
+}
 
 export class ViewerConnections {
   /** One for each tail, and some for the clients that have none. */

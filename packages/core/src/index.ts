@@ -7,7 +7,7 @@ export { preferenceList, rankedMembers } from './cluster/replica-placement.ts';
 export { type Backoff, backoffMs } from './common/backoff.ts';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.ts';
 export { BufferViews, compareBytes, concat, equalBytes, mayKeep, noteReceived } from './common/bytes.ts';
-export { chunksOf, groupValues } from './common/collections.ts';
+export { chunksOf, groupValues, lowerBound } from './common/collections.ts';
 export { compressionOf } from './common/compressed-file.ts';
 export { cursorPages } from './common/cursor-pages.ts';
 export { parseExactJson } from './common/exact-json.ts';
@@ -22,6 +22,7 @@ export { encodingOf, type TextEncoding, textOf } from './common/read-text.ts';
 export { RELEASE_VERSION } from './common/release-version.ts';
 export { RetryBudget } from './common/retry-budget.ts';
 export { type DecodedSecret, decodeSecret } from './common/secret-decoding.ts';
+export { isInNameRange, type NameRange, SortedMap } from './common/sorted-map.ts';
 export { characterStart, partsOf } from './common/split-value.ts';
 export { UNITS_MS } from './common/time-units.ts';
 export { tokenIdOf } from './common/token-id.ts';
@@ -101,6 +102,7 @@ export type {
   RangeScan,
   Store,
   StoredHintBatch,
+  StoreTotals,
   TailPage,
   TailRange,
   TailRecord,

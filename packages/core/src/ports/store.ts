@@ -5,6 +5,7 @@
  * survives a power failure. Every engine must pass the suite in `@mendlog/engine/conformance`.
  */
 
+import type { NameRange } from '../common/sorted-map.ts';
 import type { IndexRange } from '../digest/layout.ts';
 import type { KeyState } from '../protocol/key-claims.ts';
 import type { Listing, VersionRange } from '../protocol/listing.ts';
@@ -51,6 +52,13 @@ export interface PartitionSummary {
   readonly root: Uint8Array;
   /** The hash of `retriedAppends`, computed like a record hash; empty if there are none. */
   readonly retried: Uint8Array;
+}
+
+/** Sums over the summaries of all partitions, including empty ones. */
+export interface StoreTotals {
+  readonly partitions: number;
+  readonly records: number;
+  readonly bytes: number;
 }
 
 /** Records that one target has not acknowledged: per partition, concatenated 16-byte versions. */
@@ -456,4 +464,11 @@ export interface Store extends Required<EngineStore> {
   readonly supports: Readonly<Record<'handover' | 'integrity' | 'listKeys', boolean>>;
   readonly hooks: WriteHooks;
   readonly integrity: Required<StoreIntegrity>;
+  /**
+   * The summaries of a range of partitions, in name order. Unlike `partitions`, it costs only as much as is read. The
+   * store may change between two steps: a summary is at least as new as the call, and a partition that was created
+   * since may be missing.
+   */
+  summaries(range?: NameRange): IteratorObject<PartitionSummary, undefined>;
+  totals(): StoreTotals;
 }

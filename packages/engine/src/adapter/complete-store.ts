@@ -10,7 +10,14 @@ import {
   WriteHooks,
 } from '@mendlog/core';
 import { add48, low48, RecentFingerprints, watermarkHash } from '@mendlog/storage/formats';
-import { completeIntegrity, NO_HANDOVER, readErasers, usageFromSummary } from './store-defaults.ts';
+import {
+  completeIntegrity,
+  NO_HANDOVER,
+  readErasers,
+  summariesWithin,
+  totalsOf,
+  usageFromSummary,
+} from './store-defaults.ts';
 
 /**
  * Wraps an engine, adding defaults for the optional members that it lacks. The wrapper forwards every call, so the
@@ -86,6 +93,8 @@ export function completeStore(store: EngineStore): Store {
     trimmedTo: (...args) => store.trimmedTo(...args),
     purgedTo: (...args) => store.purgedTo(...args),
     partitions: () => store.partitions(),
+    summaries: (range = {}) => summariesWithin(store, range),
+    totals: () => totalsOf(store),
     summary: (...args) => store.summary(...args),
     read: (...args) => store.read(...args),
     readVersions: (...args) => store.readVersions(...args),

@@ -5,6 +5,7 @@ import { completeStore } from './complete-store.ts';
 import { completeNotes, lossesInMemory, NO_DISK, noLineage } from './node-defaults.ts';
 
 export { checkStoreTags } from './hash-key-check.ts';
+export { totalsOf } from './store-defaults.ts';
 export { completeStore, lossesInMemory, NO_DISK };
 
 /** Returns everything that a node gets from a data directory. */

@@ -7,9 +7,12 @@ import {
   formatVersion,
   frameCounter,
   frameIsEraser,
+  isInNameRange,
+  type NameRange,
   ORIGIN_LOWEST,
   type PartitionHandover,
   type Store,
+  type StoreTotals,
   type StoreUsage,
   VERSION_HIGHEST,
 } from '@mendlog/core';
@@ -52,6 +55,21 @@ function recordsAsBlocks(store: EngineStore): DamagedBlock[] {
         versions: () => [version],
       })),
   );
+}
+
+/** An engine lists all its partitions at once, in any order. */
+export function summariesWithin(store: EngineStore, range: NameRange): ReturnType<Store['summaries']> {
+  return store
+    .partitions()
+    .filter(({ partition }) => isInNameRange(partition, range))
+    .sort((a, b) => (a.partition < b.partition ? -1 : 1))
+    .values();
+}
+
+export function totalsOf(store: EngineStore): StoreTotals {
+  const all = store.partitions();
+  const sum = (field: 'records' | 'bytes'): number => all.reduce((total, one) => total + one[field], 0);
+  return { partitions: all.length, records: sum('records'), bytes: sum('bytes') };
 }
 
 /** The default for an engine without `usage`. It assumes that frames are stored uncompressed, and skips no records. */

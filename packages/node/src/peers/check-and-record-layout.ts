@@ -48,7 +48,7 @@ export async function checkLayout(
     if (change === 'safe' && !isNew) known = { ...before, running: layout };
     if (change === 'none') known = { ...before, ...layout, running: undefined };
     if (change === 'unsafe') {
-      if (store.partitions().some(({ records }) => records > 0))
+      if (store.totals().records > 0)
         throw refusal(place, [isUnsafeForNewer ? running : before, layout], facts);
       // Make this empty store recover from its peers, which may hold records of partitions that are now placed on it.
       if (!isNew) await store.putVoteNote({ storeId: '', known: {} });

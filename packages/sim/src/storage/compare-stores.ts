@@ -21,6 +21,7 @@ import {
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
+import { totalsOf } from '@mendlog/engine/adapter';
 import type { MemoryStore } from '@mendlog/engine/memory-store';
 import type { BlockStore } from '@mendlog/storage/engine';
 
@@ -75,12 +76,15 @@ function* pairsOf(store: BlockStore, oracle: MemoryStore, comparison: Comparison
   // This throws if a corrupt row has interrupted a command. The store then shows a part of that command, which is in its
   // journal, and the oracle gets it only from the replay.
   store.list('', EVERYTHING);
-  yield both('partitions', (one) =>
-    one
+  yield [
+    'partitions',
+    Array.from(store.summaries(), ({ partition }) => partition),
+    oracle
       .partitions()
       .map(({ partition }) => partition)
       .sort(),
-  );
+  ];
+  yield ['totals', store.totals(), totalsOf(store)];
   yield both('documents', (one) => [...one.jobs(), ...one.catalog(), one.voteNote()].map(textOf).sort());
   yield both('hint targets', (one) => one.hintTargets().sort());
   const hints = oracle.hints({ limit: UNBOUNDED });

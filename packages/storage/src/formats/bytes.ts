@@ -13,18 +13,6 @@ export function viewOf(bytes: Uint8Array): DataView {
   return last;
 }
 
-/** Binary search: returns the first position that is not below, or `length` if there is none. */
-export function lowerBound(length: number, isBelow: (place: number) => boolean): number {
-  let low = 0;
-  let high = length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBelow(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Encodes the bytes from `start` to `end` as a string with the same sort order. */
 export function textOfKey(bytes: Uint8Array, start: number, end: number): string {
   return asBuffer(bytes).toString('latin1', start, end);

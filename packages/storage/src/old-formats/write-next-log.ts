@@ -112,7 +112,7 @@ async function resumeOrStart(
 
 /** Reads every block from its file, and recomputes the digests. Only placeholders may be unreadable. */
 async function readBack(target: BlockStore, pace: CopyContext['pace']): Promise<void> {
-  const all = target.partitions().reduce((sum, { records }) => sum + records, 0);
+  const all = target.totals().records;
   let done = 0;
   for (const { records, findings } of target.checkSteps()) {
     if (

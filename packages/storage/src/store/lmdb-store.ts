@@ -218,7 +218,7 @@ export class LmdbStore extends BlockStore {
     const report = await reportOf(this.checkSteps(), options);
     // A corrupt index is being rebuilt.
     await this.cleaned();
-    return { ...report, bytes: this.partitions().reduce((sum, { bytes }) => sum + bytes, 0) };
+    return { ...report, bytes: this.totals().bytes };
   }
 
   /**

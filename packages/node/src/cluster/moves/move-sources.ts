@@ -72,7 +72,7 @@ export function plannedCopiesFrom(
   // @mutation needed-lost-node-removed
   if (blocked !== undefined) throw new MendlogError('UNAVAILABLE', blocked, { details: { missing: gone } });
   const transfers: PlannedCopy[] = [];
-  for (const { partition, records, bytes } of store.partitions()) {
+  for (const { partition, records, bytes } of store.summaries()) {
     const own = catalog.factorOf(partition);
     const from = replicasIn(roster, partition, own);
     if (records === 0 || from.find((nodeId) => !gone.includes(nodeId)) !== self) continue;

@@ -126,7 +126,7 @@ export class MoveWorker {
     const { store, view, placement, peers, purges, log } = this.#options;
     await purges.settled();
     let discarded = 0;
-    for (const { partition, records, fencedTo, trimmedTo } of store.partitions()) {
+    for (const { partition, records, fencedTo, trimmedTo } of store.summaries()) {
       view.expect(epoch);
       if (this.#isClosed()) throw new Error('the node is closing');
       if (records + fencedTo === 0 || placement.replicaSet(partition).includes(peers.self)) continue;
@@ -147,7 +147,7 @@ export class MoveWorker {
       placement.newReplicas(partition).includes(peers.self) &&
       !placement.oldReplicas(partition).includes(peers.self);
     return store
-      .partitions()
+      .summaries()
       .reduce((sum, { partition, bytes }) => sum + (isGained(partition) ? bytes : 0), 0);
   }
 }

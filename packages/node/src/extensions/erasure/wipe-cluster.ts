@@ -63,7 +63,7 @@ export function wipeStateOf({
     catalog: catalog.digest.join(),
     hasHints: hints.counts.targets.length > 0 || hints.counts.hasPayloads,
     isRepairing: antiEntropy.isCopying,
-    ...(store.partitions().some(({ partition }) => holdsBallots(partition)) && { hasRegisters: true }),
+    ...(store.summaries().some(({ partition }) => holdsBallots(partition)) && { hasRegisters: true }),
     ...(disk !== undefined && { disk }),
   };
 }

@@ -45,13 +45,12 @@ export class ReplicaUsage {
     // A disk that refuses the checkpoint can still report what it has.
     if (checkpoints) await store.usage.checkpoint().catch(() => {});
     return store
-      .partitions()
+      .summaries({ after })
       .filter(
-        ({ partition, records }) =>
-          records > 0 && partition > after && patterns.some((pattern) => covers(pattern, partition)),
+        ({ partition, records }) => records > 0 && patterns.some((pattern) => covers(pattern, partition)),
       )
-      .sort((a, b) => (a.partition < b.partition ? -1 : 1))
-      .slice(0, limit)
+      .take(limit)
+      .toArray()
       .map(({ partition, trimmedTo, head, records }) => ({
         partition,
         trimmedTo,

@@ -256,7 +256,7 @@ export class AntiEntropy {
   }
 
   #ledAmong(listed: readonly string[]): string[] {
-    const held = this.#options.store.partitions().map(({ partition }) => partition);
+    const held = this.#options.store.summaries().map(({ partition }) => partition);
     return [...new Set([...held, ...listed])].filter((partition) => this.#leads(partition));
   }
 }

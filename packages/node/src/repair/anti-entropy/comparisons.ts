@@ -163,7 +163,7 @@ export class Comparisons {
   async differingFrom(peerId: string): Promise<string[]> {
     const { brings, leads, metrics, peers, placement, store } = this.#options;
     const theirs = new Map(await Array.fromAsync(summariesOf(peers, peerId)));
-    const names = new Set([...theirs.keys(), ...store.partitions().map(({ partition }) => partition)]);
+    const names = new Set([...theirs.keys(), ...store.summaries().map(({ partition }) => partition)]);
     const shared = [...names].filter(
       (partition) => leads(partition) && placement.replicaSet(partition).includes(peerId),
     );

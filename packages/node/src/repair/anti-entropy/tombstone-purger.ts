@@ -79,7 +79,7 @@ export class TombstonePurger {
     if (move !== undefined) return;
     const placedHere = new Set<string>();
     const due: { partition: string; settledHead: number }[] = [];
-    for (const { partition, head } of store.partitions()) {
+    for (const { partition, head } of store.summaries()) {
       const replicas = placement.replicaSet(partition);
       if (!replicas.includes(peers.self)) continue;
       placedHere.add(partition);

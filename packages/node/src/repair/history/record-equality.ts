@@ -25,8 +25,9 @@ export function recordEquality(
   // Record nothing while a data loss is open: replicas that have lost the same records also compare as equal.
   if (unverified.length === 0 || losses.open().length > 0) return;
   const held = store
-    .partitions()
-    .filter(({ partition, records }) => records > 0 || verifiedTimes.has(partition));
+    .summaries()
+    .filter(({ partition, records }) => records > 0 || verifiedTimes.has(partition))
+    .toArray();
   for (const [node, afterMs] of unverified) {
     const shared = held.filter(({ partition }) => {
       const replicas = placement.replicaSet(partition);

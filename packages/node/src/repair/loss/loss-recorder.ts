@@ -299,7 +299,7 @@ function recoveredStore(parts: RecoveredParts): RecoveredStore {
   return {
     self,
     nowMs: clocks.commonMs(),
-    partitions: [...store.partitions(), ...catalog.existing()].map(({ partition }) => partition),
+    partitions: [...store.summaries(), ...catalog.existing()].map(({ partition }) => partition),
     replicationFactor: placement.replicationFactor,
     members: placement.oldMembers,
     hasData: lineage.hasData,

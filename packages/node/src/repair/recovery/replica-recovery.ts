@@ -140,10 +140,7 @@ export class ReplicaRecovery {
         mayHaveCallers: view.epoch === 0 && (lineage.backupMs !== undefined || isOnNetwork),
         // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
-          view.epoch === 0 &&
-          stored === undefined &&
-          !cluster.hasJoined &&
-          store.partitions().every(({ records }) => records === 0),
+          view.epoch === 0 && stored === undefined && !cluster.hasJoined && store.totals().records === 0,
         replicaSet: (partition) => placement.replicaSet(partition),
         isAlive: (nodeId) => peers.isAlive(nodeId),
         saveMarker: (marker, occasion) => this.#track(this.#persistMarker(state, marker, occasion)),
@@ -257,7 +254,7 @@ export class ReplicaRecovery {
   status(): RecoveryStatus | undefined {
     if (this.#state.isInSync) return undefined;
     const { store, placement, peers } = this.#options;
-    const known = new Set(store.partitions().map(({ partition }) => partition));
+    const known = new Set(store.summaries().map(({ partition }) => partition));
     for (const partition of this.#state.open) known.add(partition);
     const names = [...known]
       .filter((partition) => placement.replicaSet(partition).includes(peers.self))

@@ -98,7 +98,7 @@ export class DeepScans {
       );
     const includes = partitionFilter(request);
     const totalRecords = store
-      .partitions()
+      .summaries()
       .reduce((sum, { partition, records }) => sum + (includes(partition) ? records : 0), 0);
     const progress = {
       isDone: false,

@@ -88,7 +88,7 @@ export class ReplicaReaders {
 
   async allSummaries(node: string): Promise<Map<string, ReplicaSummary>> {
     const { store, peers } = this.#parts;
-    if (node === peers.self) return new Map(store.partitions().map((one) => [one.partition, one]));
+    if (node === peers.self) return new Map(store.summaries().map((one) => [one.partition, one]));
     return new Map(await Array.fromAsync(summariesOf(peers, node)));
   }
 

@@ -65,7 +65,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     replicationFactor: layout.replicationFactor,
     stored: notes.membership(),
     joins: waitsToBeAdded(context),
-    hasRecords: () => store.partitions().some(({ records }) => records > 0),
+    hasRecords: () => store.totals().records > 0,
   });
   const storedMembership = new StoredMembership({
     view,

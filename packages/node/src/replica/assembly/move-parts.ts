@@ -56,7 +56,7 @@ export function startMoveParts(
     if (!store.supports.handover)
       return 'has a custom store that does not support membership changes (docs/engines.md)';
     if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
-    const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;
+    const hasData = store.totals().partitions + catalog.size + parts.tokens.entries.length > 0;
     return hasData
       ? 'has data of its own: move its data directory aside, start it with an empty one, and export what you need from the old one'
       : undefined;

@@ -59,7 +59,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     quorumWrites.notify((writes) => writes.onEpochChanged());
     for (const { coordinator } of [keyReads, ranges]) coordinator.onEpochChanged();
     try {
-      changedPartitions.touch(store.partitions().map(({ partition }) => partition));
+      changedPartitions.touch(Array.from(store.summaries(), ({ partition }) => partition));
     } catch (thrown) {
       // The remaining listeners still have to switch to the epoch, and save it.
       tasksOf(runtime).report('epoch-change', thrown);

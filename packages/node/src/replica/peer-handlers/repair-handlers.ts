@@ -12,13 +12,11 @@ import { serveRange } from '../../repair/anti-entropy/range-streaming.ts';
 import { storeSnapshots } from '../../repair/anti-entropy/store-snapshots.ts';
 import { purgeDigest } from '../../repair/anti-entropy/tombstone-purger.ts';
 import { treeView } from '../../repair/merkle-view/compare.ts';
-import { RootPages } from '../partition-summary-pages.ts';
 import type { Replica } from '../replica-lifecycle.ts';
 
 export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;
   const { purges, fingerprints, trees, merkle } = replica;
-  const roots = new RootPages(store);
   const { intake } = replica.copier;
   /**
    * Reads a page, and delays the response while client requests are being served. That slows the whole transfer,
@@ -68,7 +66,12 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
     }),
     rows: ({ partition, level, ranges }) => ({ rows: store.rows(partition, level, ranges) }),
     root: ({ partition }) => replicaSummary(store, partition),
-    roots: ({ after, limit }) => ({ roots: roots.page(after, limit) }),
+    roots: ({ after, limit }) => ({
+      roots: Array.from(store.summaries({ after }).take(limit), ({ partition }) => ({
+        partition,
+        ...replicaSummary(store, partition),
+      })),
+    }),
     async verify(request) {
       if (fingerprints === undefined)
         throw new MendlogError('NOT_FOUND', `${nodeId} does not compare fingerprints`);

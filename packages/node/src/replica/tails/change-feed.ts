@@ -98,7 +98,13 @@ export class ChangeFeed {
     signal?.addEventListener('abort', onAbort);
     try {
       // @mutation emptied-partitions-unlisted
-      const listed = sinceMs === undefined ? [] : store.partitions().filter(({ head }) => head > 0);
+      const listed =
+        sinceMs === undefined
+          ? []
+          : store
+              .summaries()
+              .filter(({ head }) => head > 0)
+              .toArray();
       for (const chunk of chunksOf(listed, LIMITS.rangesMax)) {
         const names = chunk.map(({ partition }) => partition).filter(isWanted);
         yield { changes: names.flatMap((name) => this.#changeSince(name, sinceMs)) };

@@ -1,7 +1,6 @@
 /** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
 
-import { frameTimeAt, itemAt, itemStart } from '@mendlog/core';
-import { lowerBound } from '../../formats/bytes.ts';
+import { frameTimeAt, itemAt, itemStart, lowerBound } from '@mendlog/core';
 import { addRun, addWriteTime, type Block, emptyBlock, partOfRun, type Run } from './block.ts';
 import type { BlockContents, EncodedBlock } from './block-encoding.ts';
 import type { BlockOwner } from './block-owner.ts';

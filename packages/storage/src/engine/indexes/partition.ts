@@ -129,6 +129,9 @@ export class Partition implements BlockOwner {
   readonly listedSpans = new Set<number>();
   /** The hash of `appends.retried`. */
   retriedTag: Uint8Array = new Uint8Array(0);
+  /** What the store's totals include of this partition. */
+  countedRecords = 0;
+  countedBytes = 0;
   readonly #kernel: DigestKernel;
 
   constructor(
@@ -160,6 +163,11 @@ export class Partition implements BlockOwner {
   /** The counters that reads may return. */
   get visible(): IndexRange {
     return { from: this.row.trimmedTo + 1, to: this.row.head };
+  }
+
+  /** The sum that a summary shows, which is empty once all records are trimmed. */
+  get sum(): Readonly<DigestSum> {
+    return this.row.trimmedTo >= this.row.head ? emptySum() : this.row.root;
   }
 
   readonly hash = (

@@ -1,6 +1,13 @@
 /** The state of a store after its last command: the last checkpoint, and the changes since then. */
 
-import { type AppendClaim, type DigestKernel, packAppendClaims, unpackAppendClaims } from '@mendlog/core';
+import {
+  type AppendClaim,
+  type DigestKernel,
+  packAppendClaims,
+  SortedMap,
+  type StoreTotals,
+  unpackAppendClaims,
+} from '@mendlog/core';
 import type { PositionCounter } from '../blocks/block.ts';
 import { Blocks } from '../blocks/block-locations.ts';
 import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.ts';
@@ -11,6 +18,7 @@ import { objectFormat, scopeOf, TEXT_KEYS } from '../tables/row-format.ts';
 import { Rows } from '../tables/rows.ts';
 import { TABLES } from '../tables/schema.ts';
 import type { FrozenRows, Tables } from '../tables/tables.ts';
+import { SUM_BYTES, SUM_RECORDS } from './digest-tree.ts';
 import { HintRows } from './hint-rows.ts';
 import { type Documents, METADATA_SCOPES, namedRows, openDocuments } from './metadata.ts';
 import {
@@ -79,7 +87,7 @@ export class StoreState implements PartitionContext {
   readonly documents: Documents;
   readonly hints: HintRows;
   /** The partitions by name, excluding discarded ones. */
-  readonly partitions = new Map<string, Partition>();
+  readonly partitions = new SortedMap<Partition>();
   readonly partitionsById = new Map<number, Partition>();
   readonly damaged = new Set<Partition>();
   readonly runCache = new RunCache();
@@ -90,6 +98,7 @@ export class StoreState implements PartitionContext {
   /** Set if the index does not match the blocks although its rows pass their checksums. The next reload rebuilds it. */
   needsRebuild = false;
   readonly #unsaved = new Set<Partition>();
+  readonly #totals = { records: 0, bytes: 0 };
   readonly #storeRows: Rows<string, StoreRow>;
   readonly #partitionRows: Rows<number, PartitionRow>;
   readonly #retriedRows: Rows<number, Uint8Array>;
@@ -129,6 +138,11 @@ export class StoreState implements PartitionContext {
     this.changedNames.add(partition.row.name);
   }
 
+  totals(): StoreTotals {
+    for (const partition of this.#unsaved) this.#count(partition);
+    return { partitions: this.partitions.size, ...this.#totals };
+  }
+
   addRetried(partition: Partition, claims: readonly AppendClaim[]): void {
     if (claims.length === 0) return;
     partition.setRetried(packAppendClaims([...unpackAppendClaims(partition.appends.retried), ...claims]));
@@ -137,6 +151,7 @@ export class StoreState implements PartitionContext {
 
   /** Deletes the last state of a discarded partition, once its records and keys are gone. */
   forget(partition: Partition): void {
+    this.#count(partition);
     this.partitionsById.delete(partition.id);
     this.damaged.delete(partition);
     this.#unsaved.delete(partition);
@@ -147,8 +162,11 @@ export class StoreState implements PartitionContext {
   /** Takes a snapshot of all changed rows for a checkpoint, and closes the memtable's open blocks. */
   freeze(): FrozenRows {
     this.storage.memtable.seal();
-    for (const { id, row } of this.#unsaved)
+    for (const partition of this.#unsaved) {
+      const { id, row } = partition;
       this.#partitionRows.set(id, { ...row, root: [...row.root], trimmedKeys: { ...row.trimmedKeys } });
+      this.#count(partition);
+    }
     this.#unsaved.clear();
     this.#storeRows.set(STORE_ROW_KEY, { ...this.row });
     return this.tables.freeze();
@@ -182,6 +200,16 @@ export class StoreState implements PartitionContext {
     this.changedNames.add(row.name);
     if (!row.isDiscarded) this.partitions.set(row.name, partition);
     if (row.isDiscarded || row.cleanedTo < row.trimmedTo) this.uncleaned.add(partition);
+    this.#count(partition);
     return partition;
+  }
+
+  /** Brings a partition's share of the totals up to date. */
+  #count(partition: Partition): void {
+    const { sum } = partition;
+    this.#totals.records += sum[SUM_RECORDS] - partition.countedRecords;
+    this.#totals.bytes += sum[SUM_BYTES] - partition.countedBytes;
+    partition.countedRecords = sum[SUM_RECORDS];
+    partition.countedBytes = sum[SUM_BYTES];
   }
 }

@@ -3,7 +3,7 @@
  * drops the run around it. Nothing is stored on disk.
  */
 
-import { lowerBound } from '../../formats/bytes.ts';
+import { lowerBound } from '@mendlog/core';
 
 /** Tombstones that follow one another in a partition's put index. */
 export interface KeyRun {

@@ -10,12 +10,13 @@ import {
   type KeyScan,
   type KeyScanPage,
   LIMITS,
+  lowerBound,
   PUT_NAMESPACE,
   pageOfKeys,
   type RecordKey,
   RUN_BITS,
 } from '@mendlog/core';
-import { lowerBound, textOfKey } from '../../formats/bytes.ts';
+import { textOfKey } from '../../formats/bytes.ts';
 import { higherKey } from '../indexes/append-index.ts';
 import { findRecord } from '../indexes/find-records.ts';
 import type { Partition } from '../indexes/partition.ts';

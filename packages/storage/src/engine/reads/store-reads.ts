@@ -14,6 +14,7 @@ import {
   type KeyState,
   LIMITS,
   type Listing,
+  type NameRange,
   type PackedGroup,
   type Page,
   type PartitionSummary,
@@ -27,6 +28,7 @@ import {
   rangeOfCounters,
   type SegmentTotals,
   type StoredHintBatch,
+  type StoreTotals,
   type TailPage,
   type TailRange,
   type TimeRanges,
@@ -40,7 +42,7 @@ import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
 import { arrivalAt, cursorAt } from '../blocks/block.ts';
 import { copyFrame, copyFrames } from '../blocks/frames.ts';
-import { digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../indexes/digest-tree.ts';
+import { digestOf, SUM_BYTES, SUM_RECORDS } from '../indexes/digest-tree.ts';
 import { findRecord } from '../indexes/find-records.ts';
 import { allValues, rowName } from '../indexes/metadata.ts';
 import type { Partition } from '../indexes/partition.ts';
@@ -83,6 +85,22 @@ export abstract class StoreReads {
 
   partitions(): PartitionSummary[] {
     return Array.from(this.lastState.partitions.values(), (partition) => this.#summaryOf(partition));
+  }
+
+  *summaries({ prefix, after }: NameRange = {}): Generator<PartitionSummary, undefined> {
+    // A reload replaces the state, so the listing continues in the new one.
+    for (let [last, state] = [after, undefined as StoreState | undefined]; state !== this.lastState;) {
+      state = this.lastState;
+      for (const partition of state.partitions.within({ prefix, after: last })) {
+        if (state !== this.lastState) break;
+        last = partition.row.name;
+        yield this.#summaryOf(partition);
+      }
+    }
+  }
+
+  totals(): StoreTotals {
+    return this.lastState.totals();
   }
 
   summary(name: string): PartitionSummary | undefined {
@@ -254,10 +272,9 @@ export abstract class StoreReads {
     return this.lastState.storage.memtable.bytes;
   }
 
-  #summaryOf({ row, retriedTag: retried }: Partition): PartitionSummary {
+  #summaryOf({ row, sum, retriedTag: retried }: Partition): PartitionSummary {
     const { name: partition, head, trimmedTo, cleanedTo, purgedTo } = row;
     const fencedTo = this.lastState.row.storeId === this.storeId ? row.fencedTo : purgedTo;
-    const sum = trimmedTo >= head ? emptySum() : row.root;
     const [records, bytes, root] = [sum[SUM_RECORDS], sum[SUM_BYTES], digestOf(sum)];
     return { partition, records, bytes, head, trimmedTo, cleanedTo, fencedTo, purgedTo, root, retried };
   }

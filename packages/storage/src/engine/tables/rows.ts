@@ -5,7 +5,7 @@
  *   get() --> changed --> frozen for the running checkpoint --> cached --> database
  */
 
-import { lowerBound } from '../../formats/bytes.ts';
+import { lowerBound } from '@mendlog/core';
 import type { RowChange } from '../ports/database.ts';
 import { type KeyFormat, type RowKey, scopeOf, type ValueFormat } from './row-format.ts';
 import type { TableSchema } from './schema.ts';

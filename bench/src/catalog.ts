@@ -19,6 +19,7 @@ const SUMMARIES = {
   load: 'sustained load: throughput, latency, CPU and backlog',
   store: 'the CPU time and disk space of one store',
   'event-loop': "the share of an application's event loop that an embedded node takes",
+  partitions: 'how the cost of each job grows from 10,000 to 100,000 partitions (needs Linux)',
   readers: 'tails and patterns: catching up, delay and CPU',
   takeover: 'how soon a standby consumer takes over',
   viewers: 'the idle CPU time, memory and fan-out of 10,000 viewers (needs Linux)',

@@ -61,6 +61,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   'logs-live': ['one request', 'long query', 'one node down'],
   'logs-partitions': ['count, ms'],
   floor: ['get with read repair, p99', 'append, p50', 'appends/s, 256 random bytes, 1,024 in flight'],
+  partitions: ['idle', 'refill a wiped node', 'heal five partitions', 'back up again'],
   readers: ['a tail catches up'],
   takeover: ['none'],
   viewers: ['page'],

@@ -23,6 +23,7 @@ import { backUpReceipts, saveReceiptsOf } from './receipts.ts';
 import { backupBeingRestored, RestoreMarkers } from './restore-markers.ts';
 import { rulesOf } from './retention-rules.ts';
 import { continues, foundersOf } from './same-cluster.ts';
+import { backupSmallPartitions } from './small-partitions.ts';
 
 export interface ClusterBackupOptions extends Omit<ClusterBackupLocation, 'from' | 'id'> {
   /** A directory or `s3://bucket/prefix`. Earlier backups there are kept, and what they hold is not sent again. */
@@ -95,7 +96,13 @@ async function saveCluster(
   const founders = [...new Set([...own, ...inherited])].slice(0, FOUNDERS_MAX);
   // Save the consumers before the records, so that no saved cursor is ahead of the saved records.
   const internal = new PartitionSource(calls, CONSUMERS_PARTITION, { skipsLost });
-  const sources = [internal];
+  // A partition that is read again gets a new source, so that no lost record is counted twice.
+  const sources = new Map<string, PartitionSource>();
+  const sourceOf = (name: string): PartitionSource => {
+    const source = new PartitionSource(calls, name, { skipsLost });
+    sources.set(name, source);
+    return source;
+  };
   await internal.findLost();
   const cursors = await writer.write(internal.keys(), () => {});
   const listed = await calls.retried(() => allPartitions(client, calls));
@@ -107,10 +114,18 @@ async function saveCluster(
     onProgress?.({ ...progress });
   };
   const onWarning = (warning: string): void => void warnings.push(warning);
+  const small = await backupSmallPartitions(listed, {
+    sourceOf,
+    writer,
+    previous: isInherited ? [...previous.values()] : [],
+    onFrames: (name, frames) => saveReceiptsOf(store, name, frames),
+    onChunk,
+  });
+  const saved = new Set(small.map(({ name }) => name));
+  const others = listed.filter(({ name }) => !saved.has(name));
   const partitions: BackedUpPartition[] = [];
-  await forEachConcurrently(listed, PARALLEL_PARTITIONS, async (totals) => {
-    const source = new PartitionSource(calls, totals.name, { skipsLost });
-    sources.push(source);
+  await forEachConcurrently(others, PARALLEL_PARTITIONS, async (totals) => {
+    const source = sourceOf(totals.name);
     const ranges = isInherited ? (previous.get(totals.name)?.ranges ?? []) : [];
     const onFrames = (frames: readonly Uint8Array[]) => saveReceiptsOf(store, totals.name, frames);
     partitions.push(
@@ -122,9 +137,9 @@ async function saveCluster(
   await backUpReceipts(internal, store);
   const keys = await keySources(calls, listed, { skipsLost });
   const consumers = [...cursors, ...imports, ...(await backupIdempotencyKeys(keys, writer))];
-  const losses = [...sources, ...keys].filter(({ lostRecords }) => lostRecords > 0);
+  const losses = [internal, ...sources.values(), ...keys].filter(({ lostRecords }) => lostRecords > 0);
   warnings.push(...losses.map(({ loss }) => `the backup is incomplete: ${loss}`));
-  const degraded = sources.filter((source) => source !== internal && source.isDegraded).length;
+  const degraded = [...sources.values()].filter(({ isDegraded }) => isDegraded).length;
   if (degraded > 0)
     warnings.push(
       `a replica of ${degraded} ${degraded === 1 ? 'partition' : 'partitions'} was unavailable or too slow: writes at ONE that only it holds are not included. ` +
@@ -132,11 +147,11 @@ async function saveCluster(
     );
 
   await markers.expectNoRestore();
-  partitions.sort((a, b) => (a.name < b.name ? -1 : 1));
-  for (const partition of partitions)
+  const all = [...partitions.sort((a, b) => (a.name < b.name ? -1 : 1)), ...small];
+  for (const partition of all)
     if (backupBeingRestored(partition.options) !== undefined)
       warnings.push(`the restore of ${partition.name} had not ended, so the backup may have only part of it`);
-  return { partitions, consumers, tokens, founders, rules, isIncomplete: losses.length > 0 };
+  return { partitions: all, consumers, tokens, founders, rules, isIncomplete: losses.length > 0 };
 }
 
 async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {

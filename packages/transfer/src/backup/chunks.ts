@@ -8,7 +8,7 @@
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { checkFrame, MendlogError, messageOf } from '@mendlog/core';
+import { checkFrame, type LruCache, lruCache, MendlogError, messageOf } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.ts';
 
 export interface Chunk {
@@ -17,6 +17,8 @@ export interface Chunk {
   readonly records: number;
   /** The number of the backup that first wrote the chunk. 0 or absent if an earlier release wrote it. */
   readonly generation?: number;
+  /** Set if partitions share the file: `records` of its `of` records are meant, after the first `skipped`. */
+  readonly slice?: { readonly skipped: number; readonly of: number };
 }
 
 interface ChunkWriterOptions {
@@ -34,7 +36,16 @@ const LENGTH_BYTES = 4;
 const GENERATION_AT = 4;
 const HEADER_BYTES = 10;
 
+/** The shared chunks that were read last, by store. A manifest lists the partitions of one chunk together. */
+const sharedChunks = new WeakMap<ObjectStore, LruCache<string, Promise<Uint8Array[]>>>();
+const CACHED_CHUNKS_MAX = 4;
+
 export const CHUNKS = 'chunks/';
+
+/** The size of a chunk's file, or of a slice's share in it. */
+export function bytesOf({ bytes, records, slice }: Chunk): number {
+  return slice === undefined ? bytes : (bytes * records) / slice.of;
+}
 
 export function sha256Of(content: Uint8Array | string): string {
   return hash('sha256', content);
@@ -70,7 +81,7 @@ export class ChunkWriter {
     let [frames, bytes]: [Uint8Array[], number] = [[], 0];
     const flush = async (): Promise<void> => {
       if (frames.length === 0) return;
-      const chunk = await this.#writeOne(frames, bytes);
+      const chunk = await this.#writeOne(frames);
       chunks.push(chunk);
       onWritten(chunk);
       [frames, bytes] = [[], 0];
@@ -85,8 +96,21 @@ export class ChunkWriter {
     return chunks;
   }
 
-  async #writeOne(frames: readonly Uint8Array[], bytes: number): Promise<Chunk> {
-    const plain = Buffer.allocUnsafe(bytes);
+  /** Writes one chunk for all parts, and returns the slice of each part that is not empty. */
+  async writeShared(parts: readonly (readonly Uint8Array[])[]): Promise<(Chunk | undefined)[]> {
+    const frames = parts.flat();
+    if (frames.length === 0) return [];
+    const chunk = await this.#writeOne(frames);
+    let end = 0;
+    return parts.map(({ length: records }) => {
+      end += records;
+      const slice = { skipped: end - records, of: frames.length };
+      return records === 0 ? undefined : { ...chunk, records, slice };
+    });
+  }
+
+  async #writeOne(frames: readonly Uint8Array[]): Promise<Chunk> {
+    const plain = Buffer.allocUnsafe(frames.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0));
     let at = 0;
     for (const frame of frames) {
       plain.set(frame, plain.writeUInt32BE(frame.length, at));
@@ -131,6 +155,15 @@ export async function readGeneration(
  * Reads a chunk, verifies it, and returns its frames. Rejects with BACKUP_INVALID if the chunk is missing or corrupt.
  */
 export async function readChunk(store: ObjectStore, chunk: Chunk): Promise<Uint8Array[]> {
+  const { sha256, records, slice } = chunk;
+  if (slice === undefined) return await readFile(store, chunk);
+  const cache = sharedChunks.getOrInsertComputed(store, () => lruCache(CACHED_CHUNKS_MAX));
+  const reading = cache.get(sha256) ?? readFile(store, { ...chunk, records: slice.of });
+  cache.set(sha256, reading);
+  return (await reading).slice(slice.skipped, slice.skipped + records);
+}
+
+async function readFile(store: ObjectStore, chunk: Chunk): Promise<Uint8Array[]> {
   const name = CHUNKS + chunk.sha256;
   const invalid = (why: string) => new MendlogError('BACKUP_INVALID', `${name} in ${store.location} ${why}`);
   const packed = await store.get(name);

@@ -10,7 +10,7 @@ import type { PartitionOptions, TokenEntry } from '@mendlog/core/cluster';
 import type { RetentionRule } from '@mendlog/core/extensions';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.ts';
 import type { S3Options } from '../stores/s3-store.ts';
-import { type Chunk, sha256Of } from './chunks.ts';
+import { bytesOf, type Chunk, sha256Of } from './chunks.ts';
 
 export interface ClusterBackupLocation {
   /** A directory or `s3://bucket/prefix`. */
@@ -60,6 +60,8 @@ export interface BackedUpPartition {
   /** The purge watermark after the records were read. */
   readonly purgedTo?: number | undefined;
   readonly ranges: readonly BackedUpRange[];
+  /** The digest of all records, if they are a slice of a shared chunk. */
+  readonly digest?: string | undefined;
   /** The chunks with the keys that were written during the backup. Of a serial partition, all such records. */
   readonly rewritten: readonly Chunk[];
   /** The head of a serial partition. The backup has all writes up to it, and no others. */
@@ -93,9 +95,15 @@ export interface Manifest {
 
 /**
  * Formats 1 to 3 have the same layout. In the latest manifest, the number keeps out the releases whose backups reuse
- * chunks of any generation, which a prune may delete.
+ * chunks of any generation, which a prune may delete. Format 4 has slices of chunks.
  */
-export const FORMAT = 3;
+const FORMATS = [1, 2, 3, 4];
+
+/** Returns the lowest format that can describe a new backup of these partitions. */
+export function formatOf(partitions: readonly BackedUpPartition[]): number {
+  return partitions.some(({ digest }) => digest !== undefined) ? 4 : 3;
+}
+
 export const INCOMPLETE = '-incomplete';
 export const BACKUPS = 'backups/';
 /**
@@ -185,10 +193,10 @@ export async function manifestAt(store: ObjectStore, name: string): Promise<Mani
   if (checksum !== sha256Of(text))
     throw new MendlogError('BACKUP_INVALID', `${name} in ${store.location} is corrupt`);
   const manifest: Manifest = JSON.parse(text);
-  if ([1, 2, FORMAT].includes(manifest.format)) return manifest;
+  if (FORMATS.includes(manifest.format)) return manifest;
   throw new MendlogError(
     'FORMAT_UNKNOWN',
-    `the backup has format ${manifest.format}, but this version of Mendlog supports formats 1 to ${FORMAT}`,
+    `the backup has format ${manifest.format}, but this version of Mendlog supports formats 1 to ${FORMATS.at(-1)}`,
   );
 }
 
@@ -203,7 +211,7 @@ export function allChunksOf({ consumers, partitions }: Manifest): Chunk[] {
 export function summaryOf({ id, madeAt, warnings, partitions }: Manifest): BackupSummary {
   const chunks = partitions.flatMap(chunksOf);
   const records = chunks.reduce((sum, chunk) => sum + chunk.records, 0);
-  const bytes = chunks.reduce((sum, chunk) => sum + chunk.bytes, 0);
+  const bytes = Math.round(chunks.reduce((sum, chunk) => sum + bytesOf(chunk), 0));
   return {
     id,
     madeAt,

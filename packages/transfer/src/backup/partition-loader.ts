@@ -17,7 +17,7 @@ import type { ClusterCalls } from '../cluster/cluster-calls.ts';
 import { batchesOf, loadFrames } from '../cluster/load-frames.ts';
 import { PartitionSource } from '../cluster/partition-source.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
-import { CHUNKS, type Chunk, readChunk } from './chunks.ts';
+import { bytesOf, CHUNKS, type Chunk, readChunk } from './chunks.ts';
 import { ExpiredRecords } from './expired-records.ts';
 import { type BackedUpPartition, chunksOf } from './manifest.ts';
 
@@ -69,14 +69,15 @@ export class PartitionLoader {
       if ((own ?? rule) === undefined) continue;
       const expired = new ExpiredRecords(own, rule && { ...rule, maxTotalBytes: undefined });
       const chunks = chunksOf(partition);
-      const sumOf = (field: 'bytes' | 'records') => chunks.reduce((sum, chunk) => sum + chunk[field], 0);
+      const sumOf = (count: (chunk: Chunk) => number) => chunks.reduce((sum, chunk) => sum + count(chunk), 0);
       if (rule?.maxTotalBytes !== undefined) {
-        sizes.set(rule, (sizes.get(rule) ?? 0) + GROWTH_MAX * sumOf('bytes'));
+        sizes.set(rule, (sizes.get(rule) ?? 0) + GROWTH_MAX * sumOf(bytesOf));
         if ((sizes.get(rule) ?? 0) > rule.maxTotalBytes) throw undecided(name, expired);
       }
       // Retention deletes from the start, so the first records decide about the age.
       const needsAll =
-        own?.maxBytes !== undefined || sumOf('records') > (own?.maxRecords ?? Number.POSITIVE_INFINITY);
+        own?.maxBytes !== undefined ||
+        sumOf(({ records }) => records) > (own?.maxRecords ?? Number.POSITIVE_INFINITY);
       for (const chunk of chunks) {
         if (expired.add(await readChunk(this.#store, chunk))) throw undecided(name, expired);
         if (expired.isAgeKnown && !needsAll) break;

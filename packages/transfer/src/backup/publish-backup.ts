@@ -18,7 +18,7 @@ import {
   BACKUPS,
   backupIds,
   CLAIMS,
-  FORMAT,
+  formatOf,
   INCOMPLETE,
   type Manifest,
   nextId,
@@ -69,7 +69,7 @@ export async function publishBackup(
     });
     const { isIncomplete, ...contents } = await save({ store, writer, last, isInherited, warnings });
     const id = nextId(lastId, madeAt, randomBytes(2).toString('hex')) + (isIncomplete ? INCOMPLETE : '');
-    const manifest = { ...contents, format: FORMAT, id, madeAt, warnings };
+    const manifest = { ...contents, format: formatOf(contents.partitions), id, madeAt, warnings };
     const packed = await packManifest(manifest);
     await store.put(CLAIMS + id, packed);
     sentBytes += writer.sentBytes + packed.length;

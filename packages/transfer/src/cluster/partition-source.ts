@@ -23,6 +23,7 @@ import {
   versionAfter,
 } from '@mendlog/core';
 import type { Described, NodeCalls, Segments } from '@mendlog/node';
+import { unlessUnknownCall } from '@mendlog/transport/previous-release';
 import type { ClusterCalls } from './cluster-calls.ts';
 
 const NAMED_KEYS_MAX = 10;
@@ -108,6 +109,14 @@ export class PartitionSource {
 
   describe(): Promise<Described> {
     return this.#read((call, input) => call.transfer.describe.query(input));
+  }
+
+  /** Reads a small partition in one call. Resolves to undefined if it has to be read in pages. */
+  async whole(): Promise<(Described & { readonly frames: readonly Uint8Array[] }) | undefined> {
+    const found = await this.#read((call, input) =>
+      call.transfer.whole.query(input).catch(unlessUnknownCall),
+    );
+    return found?.packed && { ...found, frames: decodeItems(found.packed) };
   }
 
   segments(from: number): Promise<Segments> {

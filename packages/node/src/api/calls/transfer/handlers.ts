@@ -1,14 +1,18 @@
 /** Handlers for the calls of backups and restores. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   allRows,
   codeOf,
   decodeItems,
+  encodeItems,
   frameIsEraser,
   isSerialPartition,
   MendlogError,
+  rangeOfCounters,
+  rowCount,
   rowIndexOf,
+  unpackIndexedRows,
 } from '@mendlog/core';
 import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 import { expectNotBallots } from '@mendlog/core/extensions';
@@ -24,6 +28,9 @@ import type { Segment, transfer } from './procedures.ts';
 
 /** Segments examined per call. */
 const WINDOW_SEGMENTS = 1024;
+const WHOLE_BYTES_MAX = 64 * 1024;
+
+const digestOf = (rows: Uint8Array): string => hash('sha256', rows);
 
 export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
   const { store, peers, placement, survey, catalog, changes, clocks, tokens, tokenSync, writeTimeoutMs } =
@@ -34,27 +41,43 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     caller: RequestCaller,
   ) => [...(await survey.outlines({ partition, ...rows }, consistency, caller)).values()];
 
+  const describe: Handlers<typeof transfer>['describe'] = async (input, caller) => {
+    const { partition } = input;
+    const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - CLOCKS_APART_MS;
+    const found = await outlines(input, { level: 1, range: allRows(1) }, caller);
+    const [digest, ...others] = found.map(({ rows }) => digestOf(rows));
+    const isCurrent = await changes.hasCurrentOptions(partition).catch((thrown: unknown) => {
+      // This node could not store the change that it has missed. That must not fail a read on the others.
+      if (codeOf(thrown) === 'DISK_FULL' || codeOf(thrown) === 'DISK_FAILED') return false;
+      throw thrown;
+    });
+    if (!isCurrent)
+      throw new MendlogError('UNAVAILABLE', `this node has missed a change of the options of ${partition}`);
+    return {
+      options: catalog.exists(partition) ? catalog.optionsOf(partition) : undefined,
+      head: Math.max(...found.map(({ head }) => head)),
+      trimmedTo: Math.max(...found.map(({ trimmedTo }) => trimmedTo)),
+      purgedTo: Math.max(...found.map(({ purgedTo = 0 }) => purgedTo)),
+      settledMs,
+      digest: others.every((other) => other === digest) ? digest : undefined,
+    };
+  };
+
   return {
-    async describe(input, caller) {
-      const { partition } = input;
-      const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - CLOCKS_APART_MS;
-      const found = await outlines(input, { level: 1, range: allRows(1) }, caller);
-      const [digest, ...others] = found.map(({ rows }) => createHash('sha256').update(rows).digest('hex'));
-      const isCurrent = await changes.hasCurrentOptions(partition).catch((thrown: unknown) => {
-        // This node could not store the change that it has missed. That must not fail a read on the others.
-        if (codeOf(thrown) === 'DISK_FULL' || codeOf(thrown) === 'DISK_FAILED') return false;
-        throw thrown;
-      });
-      if (!isCurrent)
-        throw new MendlogError('UNAVAILABLE', `this node has missed a change of the options of ${partition}`);
-      return {
-        options: catalog.exists(partition) ? catalog.optionsOf(partition) : undefined,
-        head: Math.max(...found.map(({ head }) => head)),
-        trimmedTo: Math.max(...found.map(({ trimmedTo }) => trimmedTo)),
-        purgedTo: Math.max(...found.map(({ purgedTo = 0 }) => purgedTo)),
-        settledMs,
-        digest: others.every((other) => other === digest) ? digest : undefined,
-      };
+    describe,
+
+    async whole(input, caller) {
+      const described = await describe(input, caller);
+      const { head, trimmedTo, digest } = described;
+      const rows = store.rows(input.partition, 1, [allRows(1)]);
+      if (digest !== digestOf(rows)) return described;
+      const range = rangeOfCounters({ from: trimmedTo + 1, to: head });
+      const frames = head > trimmedTo ? store.readRange(input.partition, range, WHOLE_BYTES_MAX).frames : [];
+      // The read leaves out what is corrupt or over its limit.
+      const counted = [...unpackIndexedRows(rows).values()].reduce((sum, row) => sum + rowCount(row), 0);
+      return frames.length === counted
+        ? { ...described, packed: encodeItems(input.partition, frames) }
+        : described;
     },
 
     async segments(input, caller) {

@@ -26,6 +26,11 @@ export interface Described {
   readonly digest?: string | undefined;
 }
 
+export interface WholePartition extends Described {
+  /** All records that `digest` covers. Absent if they are too large, or if the called node lacks an intact copy. */
+  readonly packed?: Uint8Array | undefined;
+}
+
 export interface Segment {
   /** The segment's first counter that is not trimmed. `to` is its last counter. */
   readonly from: number;
@@ -47,6 +52,8 @@ const OWNER = { needs: 'token', route: 'any node', scope: 'owner' } as const;
 
 export const transfer = {
   describe: query(AtLevel, READ).returns<Described>(),
+  /** Describes a small partition and returns its records, as they were at one moment. */
+  whole: query(AtLevel, { ...OWNER, route: 'partition' }).returns<WholePartition>(),
   /**
    * Lists the next segments (fixed ranges of counters) that hold records, starting with the one that contains `from`.
    * Returns none once `from` is past the last.

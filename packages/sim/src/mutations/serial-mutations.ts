@@ -121,6 +121,13 @@ const BUGS: readonly Mutation[] = [
     script: 'a proposal that arrives after a takeover never reaches the partition',
   },
   {
+    name: 'outcome-needs-ballot',
+    breaks: 'a replaced owner learns the outcome of its proposal only by winning a ballot',
+    change: { condition: 'false' },
+    invariants: ['I32'],
+    script: 'an owner that shuts down learns the outcome of its proposal from a busy successor',
+  },
+  {
     name: 'cleanup-deletes-own-state',
     breaks: 'an idle owner deletes the highest state of its register',
     change: { find: 'this.#ballot.key', replace: 'this.#partition + "/"' },

@@ -2,7 +2,7 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { ballotsOf } from '@mendlog/core/extensions';
 import type { SerialRequest } from '../invariants/serial-call.ts';
-import { HEALING_CALLS, refuseRecords } from './replica-steps.ts';
+import { delay, HEALING_CALLS, refuseRecords } from './replica-steps.ts';
 import { type CallName, required, type ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 import {
   append,
@@ -76,6 +76,28 @@ export const SERIAL_SCRIPTS: Scripts = {
     held.release();
     await proposed;
     await end();
+  },
+
+  async 'an owner that shuts down learns the outcome of its proposal from a busy successor'(world) {
+    const { s, atA, atB } = await startRivals(world, { clientTimeoutMs: 10_000 });
+    const held = holdMentions(s, 'responses', STORES, 'proposed');
+    const proposed = atA.write(put('key', 'proposed'));
+    await s.until('b and c have the proposal', () => held.count >= 2);
+    s.intercept('bc', STORES, (serve) => serve());
+    // A takeover now lasts longer than the pause after which b takes the partition back.
+    for (const { disk } of s.cluster.machines) disk.slowMsMax = 20;
+    delay(s, 'bc', 'peer.outlines');
+    await expectOk(atB.write(append('at b')));
+    let isBusy = true;
+    const writing = (async () => {
+      while (isBusy) await atB.write(append(atB.newValue()));
+    })();
+    const stopped = s.stop('a', 'shutDown', 0);
+    held.release();
+    s.expect('I32', (await proposed).outcome === 'ok', 'a graceful shutdown fails a write');
+    isBusy = false;
+    await Promise.all([stopped, writing]);
+    s.checkHistories();
   },
 
   async 'a takeover completes a batch with its idempotency keys'(world) {

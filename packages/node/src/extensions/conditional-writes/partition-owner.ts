@@ -18,7 +18,7 @@ import {
   tooMany,
   type Version,
 } from '@mendlog/core';
-import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/core/extensions';
+import { bytesInBatch, hasHad, type SerialOutcome, type SerialRequest } from '@mendlog/core/extensions';
 import { type Caller, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -216,6 +216,8 @@ export class PartitionOwner {
         const error = toMendlogError(thrown);
         // @mutation ballot-survives-error
         this.#ballot = undefined;
+        // @mutation outcome-needs-ballot
+        if (isReplaced(error)) await this.#lookUpProposal(batch);
         const goesOn = isReplaced(error) && ballots < BALLOTS_MAX;
         if (!goesOn || batch.proposal?.first === undefined) giveUpProposal(batch, error);
         // A node that closes goes on only to learn the outcome of its proposal.
@@ -226,6 +228,17 @@ export class PartitionOwner {
         await runtime.pause(backoffMs(PAUSE, ++this.#failures, runtime.random()));
       }
     }
+  }
+
+  /** Learns the outcome of a proposal without a ballot, which a busy successor may end again and again. */
+  async #lookUpProposal(batch: OpenBatch): Promise<void> {
+    const { proposal } = batch;
+    if (proposal?.first === undefined) return;
+    const state = await this.#ports.registers.highest(this.#partition).catch(() => null);
+    // Even an undecided state tells the truth up to its head.
+    if (state === null || state.head < proposal.first.counter) return;
+    const wasHad = hasHad(state.origins, state.head, proposal.first);
+    if (wasHad !== undefined) resolveProposal(batch, proposal, { hasHad: () => wasHad });
   }
 
   /** Runs what is left of the batch under one ballot. */
@@ -296,10 +309,14 @@ export class PartitionOwner {
 }
 
 /** After a takeover, a proposal of an earlier ballot has either been adopted and published, or can never take effect. */
-function resolveProposal(batch: OpenBatch, { first, answer }: Proposal, ballot: OwnedBallot): void {
+function resolveProposal(
+  batch: OpenBatch,
+  { first, answer }: Proposal,
+  log: Pick<OwnedBallot, 'hasHad'>,
+): void {
   // @mutation proposal-taken-as-adopted
   // @mutation replaced-means-refused
-  const isAdopted = first && ballot.hasHad(first);
+  const isAdopted = first && log.hasHad(first);
   if (isAdopted === undefined) giveUpProposal(batch, new MendlogError('WRITE_TIMEOUT', TAKEN_OVER));
   const answered = new Set(isAdopted ? answer?.() : []);
   batch.left = batch.left.filter((queued) => !answered.has(queued));

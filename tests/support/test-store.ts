@@ -11,7 +11,9 @@ export const secret = new TextEncoder().encode('a secret for tests only');
 export const tagKeyOf = (partition: string) => partitionKey(kernel, secret, partition);
 
 export function openStore(dataDir: string, options: Partial<LmdbStoreOptions> = {}): LmdbStore {
-  return LmdbStore.open({ dataDir, nodeId: 'n1', kernel, secret, ...options });
+  // So that every test with several partitions also unloads them.
+  const settings = { loadedPartitionsMax: 1, ...options.settings };
+  return LmdbStore.open({ dataDir, nodeId: 'n1', kernel, secret, ...options, settings });
 }
 
 export class TestStore implements AsyncDisposable {

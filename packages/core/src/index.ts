@@ -98,6 +98,7 @@ export type {
   HintBatch,
   KeyHoldings,
   Page,
+  PartitionRange,
   PartitionSummary,
   RangeScan,
   Store,

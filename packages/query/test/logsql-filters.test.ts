@@ -207,6 +207,17 @@ describe('queries for the API of VictoriaLogs', () => {
     ['{partition!="a"}', undefined],
     ['{partition="a*"}', undefined],
     ['{partition in (*)}', undefined],
+    ['{partition=~"s-07.*"} x', ['s-07*']],
+    ['{partition=~"api|webs?|db[12]"}', ['api*', 'web*', 'db*']],
+    ['partition:=app.*', ['app.*']],
+    ['partition:~"^ab{0,2}"', ['a*']],
+    ['partition:~"ab"', undefined],
+    ['partition:~"^a|b"', undefined],
+    ['partition:~"^(?:a)?b"', undefined],
+    ['{partition=~"a|.+b"}', undefined],
+    ['{partition=~"a?b"}', undefined],
+    ['{partition=~"(?i)a.*"}', undefined],
+    ['{partition!~"a.*"}', undefined],
   ])('%s reads only the partitions %s', ([query, partitions]) => {
     expect(translate(String(query)).partitions).toEqual(partitions);
   });

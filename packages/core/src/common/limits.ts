@@ -140,6 +140,8 @@ export const LIMITS = {
   rangesMax: 1024,
   /** Partitions that one search covers. */
   searchPartitionsMax: 20_000,
+  /** The partitions whose sizes a node exports as metrics. */
+  largestPartitionsMax: 1000,
   /** Hits per page of a search. */
   searchPageRecordsMax: 1000,
   /** Size at which a page of hits ends. Its last record may exceed it. */

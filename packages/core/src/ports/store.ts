@@ -54,6 +54,11 @@ export interface PartitionSummary {
   readonly retried: Uint8Array;
 }
 
+export interface PartitionRange extends NameRange {
+  /** Leaves out the partitions without records. A dropped one leaves its watermark behind, but not on every replica. */
+  readonly hasRecords?: boolean;
+}
+
 /** Sums over the summaries of all partitions, including empty ones. */
 export interface StoreTotals {
   readonly partitions: number;
@@ -469,6 +474,8 @@ export interface Store extends Required<EngineStore> {
    * store may change between two steps: a summary is at least as new as the call, and a partition that was created
    * since may be missing.
    */
-  summaries(range?: NameRange): IteratorObject<PartitionSummary, undefined>;
+  summaries(range?: PartitionRange): IteratorObject<PartitionSummary, undefined>;
   totals(): StoreTotals;
+  /** Of the partitions with records, the LIMITS.largestPartitionsMax that take the most disk space, the largest first. */
+  largestPartitions(): string[];
 }

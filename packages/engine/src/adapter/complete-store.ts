@@ -12,6 +12,7 @@ import {
 import { add48, low48, RecentFingerprints, watermarkHash } from '@mendlog/storage/formats';
 import {
   completeIntegrity,
+  largestPartitionsOf,
   NO_HANDOVER,
   readErasers,
   summariesWithin,
@@ -94,6 +95,7 @@ export function completeStore(store: EngineStore): Store {
     purgedTo: (...args) => store.purgedTo(...args),
     partitions: () => store.partitions(),
     summaries: (range = {}) => summariesWithin(store, range),
+    largestPartitions: () => largestPartitionsOf(store),
     totals: () => totalsOf(store),
     summary: (...args) => store.summary(...args),
     read: (...args) => store.read(...args),

@@ -8,9 +8,11 @@ import {
   frameCounter,
   frameIsEraser,
   isInNameRange,
-  type NameRange,
+  LIMITS,
   ORIGIN_LOWEST,
   type PartitionHandover,
+  type PartitionRange,
+  type PartitionSummary,
   type Store,
   type StoreTotals,
   type StoreUsage,
@@ -58,12 +60,24 @@ function recordsAsBlocks(store: EngineStore): DamagedBlock[] {
 }
 
 /** An engine lists all its partitions at once, in any order. */
-export function summariesWithin(store: EngineStore, range: NameRange): ReturnType<Store['summaries']> {
+export function summariesWithin(store: EngineStore, range: PartitionRange): ReturnType<Store['summaries']> {
   return store
     .partitions()
-    .filter(({ partition }) => isInNameRange(partition, range))
+    .filter(({ partition, records }) => isInNameRange(partition, range) && (records > 0 || !range.hasRecords))
     .sort((a, b) => (a.partition < b.partition ? -1 : 1))
     .values();
+}
+
+export function largestPartitionsOf(store: EngineStore): string[] {
+  const { usage } = store;
+  const sizeOf = ({ partition, bytes }: PartitionSummary): number =>
+    usage ? Iterator.from(usage.extents(partition)).reduce((sum, extent) => sum + extent.bytes, 0) : bytes;
+  return store
+    .partitions()
+    .flatMap((summary) => (summary.records > 0 ? { name: summary.partition, bytes: sizeOf(summary) } : []))
+    .sort((a, b) => b.bytes - a.bytes)
+    .slice(0, LIMITS.largestPartitionsMax)
+    .map(({ name }) => name);
 }
 
 export function totalsOf(store: EngineStore): StoreTotals {

@@ -2,7 +2,7 @@
 import { decodeFrame, type Store, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 export function newestRecordMs(store: Store): number | undefined {
   let newestMs: number | undefined;
-  for (const { partition } of store.summaries()) {
+  for (const { partition } of store.summaries({ hasRecords: true })) {
     const [frame] = store.readRange(partition, LAST_RECORD, 1).frames;
     if (frame !== undefined) newestMs = Math.max(newestMs ?? 0, decodeFrame(frame).timeMs);
   }

@@ -18,6 +18,19 @@ export function withSlashesEscaped(source: string): string {
   return source.replace(new RegExp(`${ATOM}|/`, 'gs'), (part) => (part === '/' ? '\\/' : part));
 }
 
+/**
+ * Returns words of which one begins every text that a regular expression matches, or undefined if that is not plain to
+ * see. A word has only characters that a partition's name may have.
+ */
+export function namePrefixesOf(source: string): string[] | undefined {
+  const branches =
+    /^\^\(\?:([^()]*)\)\$$/.exec(source)?.[1]?.split('|') ?? /^\^([^|]*)$/.exec(source)?.slice(1);
+  const words = branches?.map((branch) =>
+    /^\w(?:[\w-]|\\[.-]){0,63}(?![?*{])/.exec(branch)?.[0].replaceAll('\\', ''),
+  );
+  return words?.every((word) => word !== undefined) ? [...new Set(words)] : undefined;
+}
+
 /** Whether a valid regular expression matches the empty text. */
 export function matchesEmpty(source: string): boolean {
   const hasEmptyBranch = (flat: string): boolean =>

@@ -1,9 +1,11 @@
 /** Translates a query for the API of VictoriaLogs into one for `query`. It rewrites the text, which is what nodes take. */
+
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { filterText } from '../filters/filter-text.ts';
 import { hasPrefix, hasValue } from '../filters/parse-logsql.ts';
 import { ALL_RECORDS, joined, not, type Query } from '../filters/query.ts';
 import { quote, quotedName, unquote } from '../filters/query-reader.ts';
+import { namePrefixesOf } from '../filters/regex-source.ts';
 import { parseFilter, parsePipeline, splitPipeline } from '../pipes/parse-pipeline.ts';
 import type { Pipe } from '../pipes/pipe.ts';
 import { filterAt, windowOfAges } from '../pipes/query-time.ts';
@@ -20,7 +22,7 @@ export interface LogsqlScope {
 export interface Translation {
   readonly text: string;
   readonly window: TimeWindow;
-  /** The only partitions that can match, if the filter names them. */
+  /** The only partitions that can match, if the filter names them, as names and `prefix*` patterns. */
   readonly partitions: readonly string[] | undefined;
   readonly names: RowNames;
 }
@@ -122,6 +124,8 @@ function withAges(query: Query, nowMs: number | undefined): Query {
 function partitionsIn(filter: Query): string[] | undefined {
   if (filter.kind === 'compare' && filter.field === '_partition' && filter.operator === '=')
     return /^[\w.@-]+$/.test(filter.value) ? [filter.value] : undefined;
+  if (filter.kind === 'regex' && filter.field === '_partition' && !filter.ignoresCase)
+    return namePrefixesOf(filter.source)?.map((prefix) => `${prefix}*`);
   if (!('operands' in filter)) return undefined;
   const lists = filter.operands.map(partitionsIn);
   if (filter.kind === 'and') return lists.find((list) => list !== undefined);

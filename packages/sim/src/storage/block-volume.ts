@@ -108,6 +108,7 @@ function tinySettings(random: Random): EngineSettings {
     shrinkStepBytes: 400,
     bucketRunsMax: random.of([2, 512]),
     cacheBytes: random.of([2000, 20_000, 2 ** 20]),
+    loadedPartitionsMax: 1,
     queueBytesMax: 2 ** 24,
     plentyBytes: 2 ** 20,
   };

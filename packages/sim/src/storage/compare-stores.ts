@@ -84,6 +84,13 @@ function* pairsOf(store: BlockStore, oracle: MemoryStore, comparison: Comparison
       .map(({ partition }) => partition)
       .sort(),
   ];
+  const held = store.partitions().flatMap(({ partition, records }) => (records > 0 ? partition : []));
+  yield [
+    'held',
+    Array.from(store.summaries({ hasRecords: true }), ({ partition }) => partition),
+    held.sort(),
+  ];
+  yield ['largest', store.largestPartitions().sort(), held];
   yield ['totals', store.totals(), totalsOf(store)];
   yield both('documents', (one) => [...one.jobs(), ...one.catalog(), one.voteNote()].map(textOf).sort());
   yield both('hint targets', (one) => one.hintTargets().sort());

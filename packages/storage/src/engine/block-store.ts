@@ -148,7 +148,7 @@ export class BlockStore extends StoreReads implements Store {
       const partition = this.state.partitions.get(name);
       return partition === undefined ? counters.from : skipKeyless(partition, counters);
     },
-    extents: (name) => this.lastState.partitions.get(name)?.extents.values() ?? [],
+    extents: (name) => this.lastState.partitions.get(name)?.extents() ?? [],
     checkpoint: () => this.compress(),
   };
 

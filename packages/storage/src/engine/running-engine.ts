@@ -57,7 +57,9 @@ export class RunningEngine {
       try {
         for (const partition of state.damaged) {
           recountStale(state, partition);
-          if (partition.corrupt.isEmpty) state.damaged.delete(partition);
+          if (!partition.corrupt.isEmpty) continue;
+          state.damaged.delete(partition);
+          partition.unload();
         }
         const remembered = state.documents.corrupt;
         if (state.damaged.size === 0 && remembered.get('all') !== undefined) remembered.delete('all');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RowChanges } from '../../src/engine/tables/rows.ts';
+import { RowChanges } from '../../src/engine/tables/row-changes.ts';
 
 test('row changes: ranges between writes equal those of a sorted list, in both directions', () => {
   const [changes, written] = [new RowChanges<number, number>(), new Set<number>()];

@@ -8,7 +8,6 @@ import { ASIDE_REASONS } from '@mendlog/core/cluster';
 import { storedBytesIn } from '@mendlog/core/extensions';
 import { recordsIn } from '@mendlog/core/repair';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { heldPartitions } from '../../common/held-partitions.ts';
 import type { NodeTotals } from '../../protocol/node-status.ts';
 import { mergeLosses } from '../../repair/loss/merge-losses.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
@@ -29,7 +28,6 @@ interface NodeState {
 }
 
 const DAYS_LEFT_MAX = 3650;
-const PARTITION_SERIES_MAX = 1000;
 
 export function stateGauges(replica: Replica, { totals, disk, forecast, gate, faults }: NodeState): Metric[] {
   const { self, store, kernel, clocks, peers, quorumWrites, keyReads, diskMonitor } = replica;
@@ -59,11 +57,7 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
       'partition',
       'mendlog_partition_stored_bytes',
       'Disk space of each partition, including internal ones; the largest 1,000',
-      () =>
-        heldPartitions(store)
-          .map(({ partition }): [string, number] => [partition, storedBytesIn(store, partition)])
-          .sort((a, b) => b[1] - a[1])
-          .slice(0, PARTITION_SERIES_MAX),
+      () => store.largestPartitions().map((partition) => [partition, storedBytesIn(store, partition)]),
     ),
     gauge(
       'mendlog_disk_free_bytes',

@@ -12,7 +12,6 @@ import {
   usedKeysOf,
 } from '@mendlog/core/extensions';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../common/held-partitions.ts';
 import { reportUnlessCoded } from '../../common/task-errors.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
@@ -184,8 +183,8 @@ export class RegisterSweeper {
 
   /** The companions that hold a register here. */
   #companions(): string[] {
-    const names = heldPartitions(this.#parts.store).map(({ partition }) => partition);
-    return names.filter((name) => holdsBallots(name) && name !== BALLOTS_PARTITION);
+    const held = this.#parts.store.summaries({ prefix: `${BALLOTS_PARTITION}.`, hasRecords: true });
+    return Array.from(held, ({ partition }) => partition).filter(holdsBallots);
   }
 
   #leads(partition: string): boolean {

@@ -11,7 +11,7 @@
 
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
-import { holdsBallots } from '@mendlog/core/extensions';
+import { BALLOTS_PARTITION, holdsBallots } from '@mendlog/core/extensions';
 import type { NodeTotals } from '../../protocol/node-status.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { ReplicaProblem } from '../../protocol/verification-messages.ts';
@@ -63,7 +63,9 @@ export function wipeStateOf({
     catalog: catalog.digest.join(),
     hasHints: hints.counts.targets.length > 0 || hints.counts.hasPayloads,
     isRepairing: antiEntropy.isCopying,
-    ...(store.summaries().some(({ partition }) => holdsBallots(partition)) && { hasRegisters: true }),
+    ...(store.summaries({ prefix: BALLOTS_PARTITION }).some(({ partition }) => holdsBallots(partition)) && {
+      hasRegisters: true,
+    }),
     ...(disk !== undefined && { disk }),
   };
 }

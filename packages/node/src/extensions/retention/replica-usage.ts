@@ -1,7 +1,6 @@
 /** A replica's part in retention rules: it reports its sizes, and how far its records may be trimmed. */
 
 import { keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
-import { covers } from '@mendlog/core/cluster';
 import {
   excessErasersTo,
   holdsUsedKeys,
@@ -10,6 +9,7 @@ import {
   slicesOf,
   storedBytesIn,
 } from '@mendlog/core/extensions';
+import { matching } from '../../common/matching-partitions.ts';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type {
@@ -44,11 +44,7 @@ export class ReplicaUsage {
     const { store } = this.#options;
     // A disk that refuses the checkpoint can still report what it has.
     if (checkpoints) await store.usage.checkpoint().catch(() => {});
-    return store
-      .summaries({ after })
-      .filter(
-        ({ partition, records }) => records > 0 && patterns.some((pattern) => covers(pattern, partition)),
-      )
+    return matching(patterns, (prefix) => store.summaries({ prefix, after, hasRecords: true }))
       .take(limit)
       .toArray()
       .map(({ partition, trimmedTo, head, records }) => ({

@@ -13,7 +13,6 @@ import {
   RetentionPass,
 } from '@mendlog/core/extensions';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../common/held-partitions.ts';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { HeldBack, HeldByKeys } from '../../protocol/node-status.ts';
 import type { Uses } from '../../replica/extension-host.ts';
@@ -69,11 +68,11 @@ export class RetentionWorker {
     const { catalog, log, peers, placement, store } = this.#options;
     const held: HeldBack['first'] = [];
     const partitions = [...catalog.existing()].map(({ partition, options }) => ({ partition, options }));
-    for (const { partition } of heldPartitions(store))
+    for (const { partition } of store.summaries({ prefix: IDEMPOTENCY_PARTITION, hasRecords: true }))
       if (holdsUsedKeys(partition) && !catalog.exists(partition)) partitions.push({ partition, options: {} });
     for (const { partition, options } of partitions) {
-      const leader = peers.fitness.coordinatorAmong(placement.oldReplicas(partition));
-      if (this.#retentionOf(partition, options) === undefined || leader !== peers.self) continue;
+      if (this.#retentionOf(partition, options) === undefined) continue;
+      if (peers.fitness.coordinatorAmong(placement.oldReplicas(partition)) !== peers.self) continue;
       const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
         return false;

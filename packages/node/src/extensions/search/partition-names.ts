@@ -5,10 +5,8 @@
  */
 
 import { LIMITS, MendlogError, PARTITION_NAME_PATTERN, toMendlogError } from '@mendlog/core';
-import { allowsPartition } from '@mendlog/core/cluster';
-import { isInternalPartition } from '@mendlog/core/extensions';
 import { responsesNeeded } from '@mendlog/core/quorum';
-import { heldPartitions } from '../../common/held-partitions.ts';
+import { knownNames } from '../../common/matching-partitions.ts';
 import type { RequestedLevel } from '../../protocol/record-service.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import { callHedged, METADATA_LATE_MS } from '../../quorum/hedged-calls.ts';
@@ -106,14 +104,10 @@ async function namesOn(
   return await peers.connectionTo(node).call.peer.names.query({ wildcards }, options);
 }
 
-/** Lists the partitions known to this node that match the patterns. */
-export function localNames({ store, catalog, recovery }: NameSources, wildcards: string[]): NodeNames {
-  const known = new Set([...catalog.existing(), ...heldPartitions(store)].map(({ partition }) => partition));
-  const names = [...known].filter(
-    (name) => !isInternalPartition(name) && allowsPartition({ read: wildcards }, 'read', name),
-  );
+/** Lists the partitions known to this node that match the patterns. It stops at one more than a search takes. */
+export function localNames(sources: NameSources, wildcards: string[]): NodeNames {
   return {
-    names: names.slice(0, LIMITS.searchPartitionsMax + 1),
-    isInSync: recovery.isInSync,
+    names: knownNames(sources, { patterns: wildcards, limit: LIMITS.searchPartitionsMax + 1 }),
+    isInSync: sources.recovery.isInSync,
   };
 }

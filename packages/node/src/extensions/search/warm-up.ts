@@ -6,7 +6,6 @@
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { type QueryRow, quotedName } from '@mendlog/query';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../common/held-partitions.ts';
 import { RequestCaller } from '../../protocol/request-caller.ts';
 import { type SearchSources, searchOnNode } from './handlers.ts';
 
@@ -61,11 +60,10 @@ async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<
 }
 
 function largestPartitions({ store }: SearchSources): string[] {
-  return heldPartitions(store)
-    .filter(({ partition }) => !isInternalPartition(partition))
-    .sort((a, b) => b.bytes - a.bytes)
-    .slice(0, PARTITIONS_MAX)
-    .map(({ partition }) => partition);
+  return store
+    .largestPartitions()
+    .filter((name) => !isInternalPartition(name))
+    .slice(0, PARTITIONS_MAX);
 }
 
 /** One query of each common kind, on the fields of these rows. */

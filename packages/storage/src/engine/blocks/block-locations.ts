@@ -14,6 +14,7 @@ import { SUMMARY_RULES } from './token-filter.ts';
 
 /** A partition's small blocks are merged when it has this many in a row. */
 const SMALL_BLOCKS_MAX = 8;
+const NO_BLOCKS: readonly number[] = [];
 
 export class Blocks<Owner extends BlockOwner> {
   readonly memtable: Memtable<Owner>;
@@ -71,7 +72,7 @@ export class Blocks<Owner extends BlockOwner> {
     if (stored === undefined) return;
     const { from, to } = countersOf(block);
     const { records, formerBytes } = block;
-    owner.extents.set(id, { from, to, bytes: storedBytesOf(stored), records, formerBytes });
+    owner.setExtent(id, { id, from, to, bytes: storedBytesOf(stored), records, formerBytes });
     this.#count(stored, 1);
     if (stored.file !== IN_DATABASE) this.segments.add(owner, id, stored);
     else {
@@ -87,8 +88,8 @@ export class Blocks<Owner extends BlockOwner> {
   release(owner: Owner, block: Readonly<Block>): void {
     const { id, stored } = block;
     this.reader.evict(id);
-    owner.extents.delete(id);
-    owner.smallBlocks.delete(id);
+    owner.setExtent(id, undefined);
+    if (owner.smallBlocks.includes(id)) owner.smallBlocks = without(owner.smallBlocks, (one) => one === id);
     if (stored === undefined) this.memtable.delete(owner, block);
     else if (stored.file !== IN_DATABASE) {
       if (this.segments.release(id, { owner, stored, counter: countersOf(block).to }))
@@ -155,12 +156,18 @@ export class Blocks<Owner extends BlockOwner> {
   }
 
   #trackSmall(owner: Owner, { id, frameBytes }: Readonly<Block>): void {
-    const { smallBlocks } = owner;
-    if (frameBytes < this.#settings.smallBytes) smallBlocks.add(id);
-    else for (const earlier of smallBlocks) if (earlier < id) smallBlocks.delete(earlier);
-    if (smallBlocks.size < SMALL_BLOCKS_MAX) return;
+    const small =
+      frameBytes < this.#settings.smallBytes
+        ? without(owner.smallBlocks, (other) => other === id).concat(id)
+        : without(owner.smallBlocks, (earlier) => earlier < id);
+    owner.smallBlocks = small.length < SMALL_BLOCKS_MAX ? small : NO_BLOCKS;
     // Queue only the first block: its rewrite also merges the small blocks that follow it.
-    this.toRewrite.set(Math.min(...smallBlocks), owner);
-    smallBlocks.clear();
+    if (small.length >= SMALL_BLOCKS_MAX) this.toRewrite.set(Math.min(...small), owner);
   }
+}
+
+/** Each partition keeps such a list, so an empty one is shared, and no other has room to spare. */
+function without(ids: readonly number[], isRemoved: (id: number) => boolean): readonly number[] {
+  const kept = ids.filter((id) => !isRemoved(id));
+  return kept.length === 0 ? NO_BLOCKS : kept.slice();
 }

@@ -214,7 +214,7 @@ export class BlockReader {
 
   #sourceOf(owner: BlockOwner, block: Readonly<Block>): BlockSource {
     return sourceOf(block, {
-      hash: owner.hash,
+      hash: (frames) => owner.hash(frames),
       read: (start, length) => this.#read(owner, block, start, length),
     });
   }

@@ -32,7 +32,9 @@ export const BROTLI_ENCODING: BlockEncoding = {
 export function encodeBrotli(frames: Frames): Uint8Array {
   const split = splitHeaders(frames);
   const params = { ...PARAMS, [constants.BROTLI_PARAM_SIZE_HINT]: split.length };
-  return Buffer.concat([new Uint8Array(COUNT_BYTES), brotliCompressSync(split, { params })]);
+  // The default would allocate far more than a small block needs.
+  const chunkSize = Math.min(constants.Z_DEFAULT_CHUNK, split.length + constants.Z_MIN_CHUNK);
+  return Buffer.concat([new Uint8Array(COUNT_BYTES), brotliCompressSync(split, { params, chunkSize })]);
 }
 
 function decodeTwoStreams(encoded: Uint8Array, { records, frameBytes }: BlockSize): Frames {

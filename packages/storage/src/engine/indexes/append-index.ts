@@ -50,6 +50,7 @@ interface AppendIndexOptions {
 }
 
 const NO_KEYS: KeyBucket = emptyBucket();
+const NO_CLAIMS: Uint8Array = new Uint8Array(0);
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
 /** Trimmed keys are removed only once they exceed their limit by this factor, so that they go in batches. */
 const SWEEP_FACTOR = 1.1;
@@ -59,7 +60,7 @@ export class AppendIndex {
   readonly rows: Rows<string, KeyBucket>;
   readonly #trimmed: TrimmedKeys;
   readonly #runsMax: number;
-  #retried: Uint8Array = new Uint8Array(0);
+  #retried = NO_CLAIMS;
   #retriedBuckets: Set<string> | undefined;
 
   constructor(tables: Tables, { partitionId, trimmed, runsMax }: AppendIndexOptions) {
@@ -68,12 +69,8 @@ export class AppendIndex {
     this.#runsMax = runsMax;
   }
 
-  /** The packed claims of trimmed appends that were retries. See Store.retriedAppends(). */
-  get retried(): Uint8Array {
-    return this.#retried;
-  }
-
-  set retried(packed: Uint8Array) {
+  /** Takes the packed claims of trimmed appends that were retries. See Store.retriedAppends(). */
+  setRetried(packed: Uint8Array): void {
     this.#retried = packed;
     this.#retriedBuckets = new Set(
       unpackAppendClaims(packed).map(({ id }) => textOfKey(id, 0, BUCKET_BYTES)),

@@ -1,20 +1,21 @@
-/** A partition: its watermarks, its rows in each table, and what is known about its corruption. */
+/**
+ * A partition. Its watermarks and the sizes of its blocks are always in memory. Its indexes are loaded on first use, and
+ * unloaded when enough other partitions have been loaded since.
+ */
 
-import { type BlockExtent, type DigestKernel, type IndexRange, TAG_BYTES } from '@mendlog/core';
+import { type DigestKernel, type IndexRange, TAG_BYTES } from '@mendlog/core';
 import type { Block } from '../blocks/block.ts';
 import type { Blocks } from '../blocks/block-locations.ts';
-import type { BlockOwner } from '../blocks/block-owner.ts';
-import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.ts';
+import type { BlockOwner, Extent } from '../blocks/block-owner.ts';
 import type { Frames } from '../blocks/frames.ts';
-import type { EngineSettings } from '../ports/checkpoint-and-block-sizes.ts';
 import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.ts';
-import { Rows, type RowsFormat } from '../tables/rows.ts';
+import type { Rows, RowsFormat } from '../tables/rows.ts';
 import { TABLES } from '../tables/schema.ts';
-import type { Tables } from '../tables/tables.ts';
-import { AppendIndex, type TrimmedKeys } from './append-index.ts';
-import { CorruptRecordSet } from './corrupt-record-set.ts';
-import { type DigestSum, DigestTree, emptySum, unboxedSum } from './digest-tree.ts';
-import { PutIndex } from './put-index.ts';
+import type { AppendIndex, TrimmedKeys } from './append-index.ts';
+import type { CorruptRecordSet } from './corrupt-record-set.ts';
+import { type DigestSum, type DigestTree, emptySum, unboxedSum } from './digest-tree.ts';
+import { type IndexContext, PartitionIndexes } from './partition-indexes.ts';
+import type { PutIndex } from './put-index.ts';
 import type { RunCache } from './tombstone-run-cache.ts';
 
 /** What a checkpoint stores about a partition. PartitionSummary describes the watermarks. */
@@ -95,69 +96,92 @@ export function emptyPartitionRow(name: string): PartitionRow {
   };
 }
 
-export interface PartitionContext {
-  readonly tables: Tables;
+export interface PartitionContext extends IndexContext {
   readonly storage: Blocks<Partition>;
-  readonly settings: EngineSettings;
   readonly kernel: DigestKernel;
   readonly tagKeyOf: (partition: string) => Uint8Array;
   /** Collects the partitions in which corrupt records were found. */
   readonly damaged: Set<Partition>;
-  readonly runCache: RunCache;
+  /** Called after a partition has loaded its indexes. It may unload others. */
+  onLoaded(partition: Partition): void;
+  /** Called when a partition's `storedBytes` have changed. */
+  onResized(partition: Partition): void;
 }
+
+/** Up to this many extents are kept in a list, which takes far less memory than a map. */
+const LISTED_EXTENTS_MAX = 16;
+const NONE: readonly never[] = [];
+const NO_BYTES = new Uint8Array(0);
 
 export class Partition implements BlockOwner {
   readonly id: number;
   readonly row: PartitionRow;
-  readonly tagKey: Uint8Array;
-  readonly storage: Blocks<Partition>;
-  readonly blocks: Rows<number, Block>;
-  readonly contents: Rows<number, Uint8Array>;
-  readonly smallBlocks = new Set<number>();
-  readonly extents = new Map<number, BlockExtent>();
-  readonly digests: DigestTree;
-  readonly appends: AppendIndex;
-  readonly puts: PutIndex;
-  readonly runCache: RunCache;
-  readonly corrupt: CorruptRecordSet;
-  /** Segments whose sums have to be recomputed, because the hash of a record is or was unknown. */
-  readonly staleSegments = new Set<number>();
+  smallBlocks: readonly number[] = NONE;
   /**
    * The spans (second-level rows of the digest tree) whose cached block listing for searches is still valid, because
    * none of their compressed blocks has changed.
    */
-  readonly listedSpans = new Set<number>();
-  /** The hash of `appends.retried`. */
-  retriedTag: Uint8Array = new Uint8Array(0);
+  listedSpans: Set<number> | undefined;
+  /** The packed claims of trimmed appends that were retries, and their hash. See Store.retriedAppends(). */
+  retried: Uint8Array = NO_BYTES;
+  retriedTag: Uint8Array = NO_BYTES;
+  /** The sum of the extents. */
+  storedBytes = 0;
   /** What the store's totals include of this partition. */
   countedRecords = 0;
   countedBytes = 0;
-  readonly #kernel: DigestKernel;
+  readonly #context: PartitionContext;
+  #extents: readonly Extent[] | Map<number, Extent> = NONE;
+  #loaded: PartitionIndexes | undefined;
 
-  constructor(
-    id: number,
-    row: PartitionRow,
-    { tables, storage, settings, kernel, tagKeyOf, damaged, runCache }: PartitionContext,
-  ) {
+  constructor(id: number, row: PartitionRow, context: PartitionContext) {
     this.id = id;
     this.row = row;
-    this.tagKey = tagKeyOf(row.name);
-    this.storage = storage;
-    this.blocks = new Rows(tables, BLOCK_ROWS, id);
-    this.contents = new Rows(tables, CONTENT_ROWS, id);
-    this.digests = new DigestTree(tables, id, row.root);
-    this.appends = new AppendIndex(tables, {
-      partitionId: id,
-      trimmed: row.trimmedKeys,
-      runsMax: settings.bucketRunsMax,
-    });
-    this.puts = new PutIndex(tables, id, runCache);
-    this.runCache = runCache;
-    this.corrupt = new CorruptRecordSet((block) => {
-      damaged.add(this);
-      storage.suspectFileOf(block);
-    });
-    this.#kernel = kernel;
+    this.#context = context;
+  }
+
+  get storage(): Blocks<Partition> {
+    return this.#context.storage;
+  }
+
+  get runCache(): RunCache {
+    return this.#context.runCache;
+  }
+
+  get blocks(): Rows<number, Block> {
+    return this.#indexes.blocks;
+  }
+
+  get contents(): Rows<number, Uint8Array> {
+    return this.#indexes.contents;
+  }
+
+  get digests(): DigestTree {
+    return this.#indexes.digests;
+  }
+
+  get appends(): AppendIndex {
+    return this.#indexes.appends;
+  }
+
+  get puts(): PutIndex {
+    return this.#indexes.puts;
+  }
+
+  /** Like `staleSegments`, this must not be kept while another partition is used: an empty one may be replaced. */
+  get corrupt(): CorruptRecordSet {
+    return this.#indexes.corrupt;
+  }
+
+  /** Segments whose sums have to be recomputed, because the hash of a record is or was unknown. */
+  get staleSegments(): Set<number> {
+    return this.#indexes.staleSegments;
+  }
+
+  get tagKey(): Uint8Array {
+    const indexes = this.#indexes;
+    indexes.tagKey ??= this.#context.tagKeyOf(this.row.name);
+    return indexes.tagKey;
   }
 
   /** The counters that reads may return. */
@@ -170,16 +194,54 @@ export class Partition implements BlockOwner {
     return this.row.trimmedTo >= this.row.head ? emptySum() : this.row.root;
   }
 
-  readonly hash = (
-    { bytes, ends }: Frames,
-    tags: Uint8Array = new Uint8Array(ends.length * TAG_BYTES),
-  ): Uint8Array => {
-    this.#kernel.tags(this.tagKey, bytes, ends, tags);
+  hash({ bytes, ends }: Frames, tags: Uint8Array = new Uint8Array(ends.length * TAG_BYTES)): Uint8Array {
+    this.#context.kernel.tags(this.tagKey, bytes, ends, tags);
     return tags;
-  };
+  }
 
   setRetried(packed: Uint8Array): void {
-    this.appends.retried = packed;
+    this.retried = packed;
+    this.appends.setRetried(packed);
     this.retriedTag = this.hash({ bytes: packed, ends: Uint32Array.of(packed.length) });
+  }
+
+  /** The disk space of each stored block. */
+  extents(): Iterable<Extent> {
+    return this.#extents.values();
+  }
+
+  setExtent(id: number, extent: Extent | undefined): void {
+    const all = this.#extents;
+    const former = all instanceof Map ? all.get(id) : all.find((one) => one.id === id);
+    if (former === extent) return;
+    if (!(all instanceof Map)) {
+      const list = (former ? all.toSpliced(all.indexOf(former), 1) : all).concat(extent ?? NONE);
+      this.#extents = list.length > LISTED_EXTENTS_MAX ? new Map(list.map((one) => [one.id, one])) : list;
+    } else if (extent === undefined) all.delete(id);
+    else all.set(id, extent);
+    this.storedBytes += (extent?.bytes ?? 0) - (former?.bytes ?? 0);
+    if (this.storedBytes === 0 && extent === undefined) this.#extents = NONE;
+    this.#context.onResized(this);
+  }
+
+  onDamagedBlock(block: Readonly<Block>): void {
+    this.#context.damaged.add(this);
+    this.storage.suspectFileOf(block);
+  }
+
+  /** Frees the indexes, unless they know of corruption. */
+  unload(): void {
+    if (this.#loaded?.corrupt.isEmpty === false || this.#loaded?.staleSegments.size) return;
+    this.#loaded = undefined;
+    // Only the listings of a partition with many blocks are costly to make again.
+    if (!(this.#extents instanceof Map)) this.listedSpans = undefined;
+  }
+
+  get #indexes(): PartitionIndexes {
+    if (this.#loaded !== undefined) return this.#loaded;
+    const indexes = new PartitionIndexes(this, this.#context);
+    this.#loaded = indexes;
+    this.#context.onLoaded(this);
+    return indexes;
   }
 }

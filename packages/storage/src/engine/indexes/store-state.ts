@@ -3,6 +3,7 @@
 import {
   type AppendClaim,
   type DigestKernel,
+  LIMITS,
   packAppendClaims,
   SortedMap,
   type StoreTotals,
@@ -20,6 +21,7 @@ import { TABLES } from '../tables/schema.ts';
 import type { FrozenRows, Tables } from '../tables/tables.ts';
 import { SUM_BYTES, SUM_RECORDS } from './digest-tree.ts';
 import { HintRows } from './hint-rows.ts';
+import { Largest } from './largest-partitions.ts';
 import { type Documents, METADATA_SCOPES, namedRows, openDocuments } from './metadata.ts';
 import {
   emptyPartitionRow,
@@ -98,6 +100,13 @@ export class StoreState implements PartitionContext {
   /** Set if the index does not match the blocks although its rows pass their checksums. The next reload rebuilds it. */
   needsRebuild = false;
   readonly #unsaved = new Set<Partition>();
+  /** The partitions that have changed since `#totals`, `#held` and `#largest` were last brought up to date. */
+  readonly #uncounted = new Set<Partition>();
+  readonly #held = new SortedMap<Partition>();
+  readonly #largest = new Largest<Partition>(LIMITS.largestPartitionsMax);
+  /** The partitions that were loaded last, as a ring. */
+  readonly #loaded: Partition[] = [];
+  #loads = 0;
   readonly #totals = { records: 0, bytes: 0 };
   readonly #storeRows: Rows<string, StoreRow>;
   readonly #partitionRows: Rows<number, PartitionRow>;
@@ -135,23 +144,43 @@ export class StoreState implements PartitionContext {
 
   changed(partition: Partition): void {
     this.#unsaved.add(partition);
+    this.#uncounted.add(partition);
     this.changedNames.add(partition.row.name);
   }
 
   totals(): StoreTotals {
-    for (const partition of this.#unsaved) this.#count(partition);
+    this.#countChanges();
     return { partitions: this.partitions.size, ...this.#totals };
+  }
+
+  /** The partitions that have records, by name. */
+  held(): SortedMap<Partition> {
+    this.#countChanges();
+    return this.#held;
+  }
+
+  largest(): Partition[] {
+    return this.#largest.list(this.held());
+  }
+
+  onLoaded(partition: Partition): void {
+    const at = this.#loads++ % this.settings.loadedPartitionsMax;
+    if (this.#loaded[at] !== partition) this.#loaded[at]?.unload();
+    this.#loaded[at] = partition;
+  }
+
+  onResized(partition: Partition): void {
+    this.#uncounted.add(partition);
   }
 
   addRetried(partition: Partition, claims: readonly AppendClaim[]): void {
     if (claims.length === 0) return;
-    partition.setRetried(packAppendClaims([...unpackAppendClaims(partition.appends.retried), ...claims]));
-    this.#retriedRows.set(partition.id, partition.appends.retried);
+    partition.setRetried(packAppendClaims([...unpackAppendClaims(partition.retried), ...claims]));
+    this.#retriedRows.set(partition.id, partition.retried);
   }
 
   /** Deletes the last state of a discarded partition, once its records and keys are gone. */
   forget(partition: Partition): void {
-    this.#count(partition);
     this.partitionsById.delete(partition.id);
     this.damaged.delete(partition);
     this.#unsaved.delete(partition);
@@ -162,11 +191,9 @@ export class StoreState implements PartitionContext {
   /** Takes a snapshot of all changed rows for a checkpoint, and closes the memtable's open blocks. */
   freeze(): FrozenRows {
     this.storage.memtable.seal();
-    for (const partition of this.#unsaved) {
-      const { id, row } = partition;
+    this.#countChanges();
+    for (const { id, row } of this.#unsaved)
       this.#partitionRows.set(id, { ...row, root: [...row.root], trimmedKeys: { ...row.trimmedKeys } });
-      this.#count(partition);
-    }
     this.#unsaved.clear();
     this.#storeRows.set(STORE_ROW_KEY, { ...this.row });
     return this.tables.freeze();
@@ -192,6 +219,7 @@ export class StoreState implements PartitionContext {
       if (owner === undefined || intact === undefined) throw this.tables.corruption(table.copies[0]);
       this.storage.register(owner, values.decode(intact));
     }
+    this.#countChanges();
   }
 
   #add(id: number, row: PartitionRow): Partition {
@@ -200,16 +228,26 @@ export class StoreState implements PartitionContext {
     this.changedNames.add(row.name);
     if (!row.isDiscarded) this.partitions.set(row.name, partition);
     if (row.isDiscarded || row.cleanedTo < row.trimmedTo) this.uncleaned.add(partition);
-    this.#count(partition);
+    this.#uncounted.add(partition);
     return partition;
   }
 
-  /** Brings a partition's share of the totals up to date. */
-  #count(partition: Partition): void {
-    const { sum } = partition;
-    this.#totals.records += sum[SUM_RECORDS] - partition.countedRecords;
-    this.#totals.bytes += sum[SUM_BYTES] - partition.countedBytes;
-    partition.countedRecords = sum[SUM_RECORDS];
-    partition.countedBytes = sum[SUM_BYTES];
+  #countChanges(): void {
+    for (const partition of this.#uncounted) {
+      const { sum, row } = partition;
+      this.#totals.records += sum[SUM_RECORDS] - partition.countedRecords;
+      this.#totals.bytes += sum[SUM_BYTES] - partition.countedBytes;
+      partition.countedRecords = sum[SUM_RECORDS];
+      partition.countedBytes = sum[SUM_BYTES];
+      if (sum[SUM_RECORDS] > 0) {
+        this.#held.set(row.name, partition);
+        this.#largest.update(partition);
+        continue;
+      }
+      // The name of a discarded partition may belong to a new one.
+      if (this.#held.get(row.name) === partition) this.#held.delete(row.name);
+      this.#largest.delete(partition);
+    }
+    this.#uncounted.clear();
   }
 }

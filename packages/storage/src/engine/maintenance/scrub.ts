@@ -12,6 +12,7 @@ import { isIntactRow, TABLES, type TableSchema } from '../tables/schema.ts';
 import { recount } from '../writes/recount.ts';
 
 const STEP_ROWS = 1024;
+const STEP_PARTITIONS = 128;
 /** The cursor before the first block. */
 const START = '0 0';
 
@@ -32,7 +33,7 @@ export function* scrubSteps(
   const partitions = [...state.partitions.values()].filter(
     ({ id, row }) => id >= lastPartition && includes(row.name),
   );
-  for (const partition of partitions.sort((a, b) => a.id - b.id)) {
+  for (const [index, partition] of partitions.sort((a, b) => a.id - b.id).entries()) {
     const { lastPosition } = partition.row;
     for (const [id, block] of partition.blocks.entries(partition.id === lastPartition ? lastBlock + 1 : 0)) {
       if (id > lastPosition) break;
@@ -40,6 +41,9 @@ export function* scrubSteps(
       if (state.needsRebuild) return;
     }
     if (!hasRightRoot(partition)) return yield wrongIndex(state, partition);
+    // Partitions without blocks have no steps of their own.
+    if ((index + 1) % STEP_PARTITIONS === 0)
+      yield { records: 0, bytes: 0, findings: [], cursor: `${partition.id} ${lastPosition}` };
   }
 }
 

@@ -95,7 +95,7 @@ async function dirtyBlocks({ runtime, state, report }: WipeParts): Promise<Dirty
   const dirty: DirtyBlock[] = [];
   let examined = 0;
   for (const partition of [...state.partitionsById.values()])
-    for (const id of [...partition.extents.keys()]) {
+    for (const { id } of [...partition.extents()]) {
       const { deadRecords = 0, stored } = partition.blocks.get(id) ?? {};
       if (deadRecords > 0 && stored !== undefined) dirty.push({ partition, id, checksum: stored.checksum });
       if (++examined % TURN_BLOCKS > 0) continue;

@@ -34,6 +34,8 @@ export interface EngineSettings {
    * cache of Bloom filters gets twice as much.
    */
   readonly cacheBytes: number;
+  /** The most partitions whose indexes are in memory, not counting those with corrupt records. */
+  readonly loadedPartitionsMax: number;
   /** The limit on the bytes of commands that wait for the journal. Beyond it, writes fail with OVERLOADED. */
   readonly queueBytesMax: number;
   /**
@@ -65,6 +67,7 @@ export function settingsForDisk(diskBytes: number): EngineSettings {
     shrinkStepBytes: MIB,
     bucketRunsMax: 512,
     cacheBytes: 32 * MIB,
+    loadedPartitionsMax: 4096,
     queueBytesMax: 256 * MIB,
     plentyBytes: 2048 * MIB,
   };

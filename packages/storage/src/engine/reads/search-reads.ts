@@ -72,7 +72,7 @@ export class SearchReads {
     const [name, wanted] = [`${partition.id} ${level} ${index}`, countersOfRow(level, index)];
     const isTrimming =
       partition.row.cleanedTo < partition.row.trimmedTo && wanted.from <= partition.row.trimmedTo;
-    const cached = partition.listedSpans.has(index) ? this.#listings.get(name) : undefined;
+    const cached = partition.listedSpans?.has(index) ? this.#listings.get(name) : undefined;
     if (cached?.listing.isOutdated === false && !isTrimming && isSameRow(cached.digest, held))
       return withTokens(cached.listing, tokens);
     const whole = isTrimming ? undefined : wholeStretch(partition, wanted, rowCount(held));
@@ -83,6 +83,7 @@ export class SearchReads {
         LISTED_BYTES,
       );
       this.#listings.set(name, { digest: held, listing }, { size });
+      partition.listedSpans ??= new Set();
       partition.listedSpans.add(index);
     }
     return withTokens(listing, tokens);

@@ -14,9 +14,9 @@ import {
   type KeyState,
   LIMITS,
   type Listing,
-  type NameRange,
   type PackedGroup,
   type Page,
+  type PartitionRange,
   type PartitionSummary,
   packIndexedRows,
   packItems,
@@ -80,27 +80,33 @@ export abstract class StoreReads {
   }
 
   retriedAppends(name: string): Uint8Array {
-    return this.lastState.partitions.get(name)?.appends.retried ?? new Uint8Array(0);
+    return this.lastState.partitions.get(name)?.retried ?? new Uint8Array(0);
   }
 
   partitions(): PartitionSummary[] {
     return Array.from(this.lastState.partitions.values(), (partition) => this.#summaryOf(partition));
   }
 
-  *summaries({ prefix, after }: NameRange = {}): Generator<PartitionSummary, undefined> {
+  *summaries({ prefix, after, hasRecords }: PartitionRange = {}): Generator<PartitionSummary, undefined> {
     // A reload replaces the state, so the listing continues in the new one.
     for (let [last, state] = [after, undefined as StoreState | undefined]; state !== this.lastState;) {
       state = this.lastState;
-      for (const partition of state.partitions.within({ prefix, after: last })) {
+      const partitions = hasRecords ? state.held() : state.partitions;
+      for (const partition of partitions.within({ prefix, after: last })) {
         if (state !== this.lastState) break;
         last = partition.row.name;
-        yield this.#summaryOf(partition);
+        const summary = this.#summaryOf(partition);
+        if (!hasRecords || summary.records > 0) yield summary;
       }
     }
   }
 
   totals(): StoreTotals {
     return this.lastState.totals();
+  }
+
+  largestPartitions(): string[] {
+    return this.lastState.largest().map(({ row }) => row.name);
   }
 
   summary(name: string): PartitionSummary | undefined {

@@ -3,10 +3,12 @@
  * the database with the next checkpoint. A lookup tries these layers in order:
  *
  *   get() --> changed --> frozen for the running checkpoint --> cached --> database
+ *
+ * The layers belong to the tables, so any number of these objects can stand for one scope, and none has to be kept.
  */
 
-import { lowerBound } from '@mendlog/core';
 import type { RowChange } from '../ports/database.ts';
+import { compareRowKeys, RowChanges } from './row-changes.ts';
 import { type KeyFormat, type RowKey, scopeOf, type ValueFormat } from './row-format.ts';
 import type { TableSchema } from './schema.ts';
 import type { FrozenRows, Tables } from './tables.ts';
@@ -19,19 +21,43 @@ export interface RowsFormat<Key extends RowKey, Value> {
   cachedBytes?(value: Value): number;
 }
 
+/** The rows of one format that are in memory, by scope. */
+interface Layers<Key extends RowKey, Value> {
+  readonly changed: Map<number, RowChanges<Key, Value>>;
+  readonly frozen: Map<number, RowChanges<Key, Value>>;
+  readonly cached: Map<number, Map<Key, Value>>;
+}
+
+function emptyLayers<Key extends RowKey, Value>(): Layers<Key, Value> {
+  return { changed: new Map(), frozen: new Map(), cached: new Map() };
+}
+
+/** The memory of a scope's cache, without its rows. */
+const CACHE_BYTES = 250;
+
 export class Rows<Key extends RowKey, Value> {
   readonly #tables: Tables;
   readonly #format: RowsFormat<Key, Value>;
   readonly #scope: number;
-  // Allocated on demand, because most partitions are idle.
-  #changed: RowChanges<Key, Value> | undefined;
-  #frozen: RowChanges<Key, Value> | undefined;
-  #cached: Map<Key, Value> | undefined;
+  readonly #layers: Layers<Key, Value>;
 
   constructor(tables: Tables, format: RowsFormat<Key, Value>, scope: number) {
     this.#tables = tables;
     this.#format = format;
     this.#scope = scope;
+    this.#layers = tables.layersOf(format, emptyLayers<Key, Value>);
+  }
+
+  get #changed(): RowChanges<Key, Value> | undefined {
+    return this.#layers.changed.get(this.#scope);
+  }
+
+  get #frozen(): RowChanges<Key, Value> | undefined {
+    return this.#layers.frozen.get(this.#scope);
+  }
+
+  get #cached(): Map<Key, Value> | undefined {
+    return this.#layers.cached.get(this.#scope);
   }
 
   /** Returns a row, which must not be modified: use `edit` for that. Throws LOG_DAMAGED if the row is corrupt. */
@@ -70,7 +96,7 @@ export class Rows<Key extends RowKey, Value> {
   }
 
   isChanged(key: Key): boolean {
-    return this.#changed?.values.has(key) === true;
+    return this.#changed?.get(key) !== undefined;
   }
 
   /** The first `limit` keys from `from`, inclusive. If `isInRange` is given, the keys end where that range does. */
@@ -118,34 +144,35 @@ export class Rows<Key extends RowKey, Value> {
 
   freeze(): FrozenRows {
     const frozen = this.#changed ?? new RowChanges();
-    this.#frozen = frozen;
-    this.#changed = undefined;
+    this.#layers.frozen.set(this.#scope, frozen);
+    this.#layers.changed.delete(this.#scope);
     return {
       changes: (except) => this.#encode(frozen, except),
       end: (isCommitted) => {
-        this.#frozen = undefined;
+        this.#layers.frozen.delete(this.#scope);
         // @mutation failed-checkpoint-forgets-rows
         if (isCommitted) return;
-        for (const [key, value] of frozen.values) if (!this.isChanged(key)) this.#change(key, value);
+        for (const [key, value] of frozen.entries()) if (!this.isChanged(key)) this.#change(key, value);
       },
     };
   }
 
-  clearCache(): void {
-    this.#cached = undefined;
-  }
-
-  *#encode({ values }: RowChanges<Key, Value>, except?: ReadonlySet<unknown>): Generator<RowChange> {
-    for (const [key, value] of values) if (!except?.has(value)) yield* this.changesOf(key, value);
+  *#encode(changes: RowChanges<Key, Value>, except?: ReadonlySet<unknown>): Generator<RowChange> {
+    for (const [key, value] of changes.entries()) if (!except?.has(value)) yield* this.changesOf(key, value);
   }
 
   #change(key: Key, value: Value | null): void {
-    this.#changed ??= new RowChanges();
-    if (!this.#changed.set(key, value)) return;
+    let changed = this.#changed;
+    if (changed === undefined) {
+      changed = new RowChanges();
+      this.#layers.changed.set(this.#scope, changed);
+      this.#tables.track(this);
+    }
+    if (!changed.set(key, value)) return;
     this.#cached?.delete(key);
     const bytes =
       (typeof key === 'string' ? key.length : 0) + (value instanceof Uint8Array ? value.length : 0);
-    this.#tables.countChange(this, value === null ? 0 : bytes);
+    this.#tables.countChange(value === null ? 0 : bytes);
   }
 
   #pending(key: Key): Value | null | undefined {
@@ -164,9 +191,8 @@ export class Rows<Key extends RowKey, Value> {
       if (intact === undefined) continue;
       const value = values.decode(intact);
       if (cachedBytes === undefined) return value;
-      this.#cached ??= new Map();
-      this.#cached.set(key, value);
-      this.#tables.countCached(this, cachedBytes(value));
+      const cached = this.#layers.cached.getOrInsertComputed(this.#scope, () => new Map()).set(key, value);
+      this.#tables.countCached(cachedBytes(value) + (cached.size === 1 ? CACHE_BYTES : 0));
       return value;
     }
     return isCorrupt ? this.#throwCorrupt() : undefined;
@@ -187,78 +213,4 @@ export class Rows<Key extends RowKey, Value> {
   #throwCorrupt(): never {
     throw this.#tables.corruption(this.#format.table.copies[0]);
   }
-}
-
-/**
- * The number of recent keys above which they are merged into the sorted list. Merging in batches means that a range
- * read after each write does not sort all keys.
- */
-const RECENT_KEYS_MAX = 512;
-
-/** Changed rows in memory. Keys are sorted only when a range is read. */
-export class RowChanges<Key extends RowKey, Value> {
-  /** The new value of each changed row, or null for a deleted row. */
-  readonly values = new Map<Key, Value | null>();
-  #sorted: Key[] = [];
-  #recent: Key[] = [];
-  #isRecentSorted = true;
-  /** The most recently set key, cached because appends change the newest row repeatedly. */
-  #lastKey: Key | undefined;
-  #lastValue: Value | null | undefined;
-
-  get(key: Key): Value | null | undefined {
-    return key === this.#lastKey ? this.#lastValue : this.values.get(key);
-  }
-
-  /** Returns true if the key is new. */
-  set(key: Key, value: Value | null): boolean {
-    this.values.set(key, value);
-    this.#lastKey = key;
-    this.#lastValue = value;
-    if (this.values.size === this.#sorted.length + this.#recent.length) return false;
-    this.#isRecentSorted &&= key >= (this.#recent.at(-1) ?? key);
-    this.#recent.push(key);
-    return true;
-  }
-
-  /** Yields the keys from `from` on, including those of deleted rows. */
-  *keys(from: Key, direction: 1 | -1): Generator<Key> {
-    if (!this.#isRecentSorted) {
-      this.#recent.sort(compareRowKeys);
-      this.#isRecentSorted = true;
-      if (this.#recent.length > RECENT_KEYS_MAX)
-        [this.#sorted, this.#recent] = [merged(this.#sorted, this.#recent), []];
-    }
-    const [sorted, recent] = [this.#sorted, this.#recent];
-    let [i, j] = [startIn(sorted, from, direction), startIn(recent, from, direction)];
-    for (;;) {
-      const a: Key | undefined = i < 0 ? undefined : sorted[i];
-      const b: Key | undefined = j < 0 ? undefined : recent[j];
-      const next = a === undefined || (b !== undefined && direction * compareRowKeys(b, a) < 0) ? b : a;
-      if (next === undefined) return;
-      yield next;
-      if (next === a) i += direction;
-      else j += direction;
-    }
-  }
-}
-
-function startIn<Key extends RowKey>(keys: readonly Key[], from: Key, direction: 1 | -1): number {
-  const i = lowerBound(keys.length, (at) => (keys[at] as Key) < from);
-  return direction < 0 && keys[i] !== from ? i - 1 : i;
-}
-
-/** Merges two sorted lists, with a binary search for each key of the second. */
-function merged<Key extends RowKey>(many: readonly Key[], few: readonly Key[]): Key[] {
-  const all: Key[] = [];
-  let i = 0;
-  for (const key of few) {
-    for (const end = startIn(many, key, 1); i < end; i++) all.push(many[i] as Key);
-    all.push(key);
-  }
-  return all.concat(many.slice(i));
-}
-
-function compareRowKeys<Key extends RowKey>(a: Key, b: Key): number {
-  return a < b ? -1 : Number(a > b);
 }

@@ -21,7 +21,10 @@ export const NO_ROWS: RowLoad = { rows: 0, bytes: 0 };
 
 interface TrackedRows {
   freeze(): FrozenRows;
-  clearCache(): void;
+}
+
+interface CachingLayers {
+  readonly cached: { clear(): void };
 }
 
 interface TablesOptions {
@@ -35,8 +38,8 @@ export class Tables {
   /** Rows that the next checkpoint will write. */
   changedRows = 0;
   readonly #options: TablesOptions;
-  readonly #changed = new Set<TrackedRows>();
-  readonly #caching = new Set<TrackedRows>();
+  readonly #changed: TrackedRows[] = [];
+  readonly #layers = new Map<object, CachingLayers>();
   #cachedBytes = 0;
   #changedBytes = 0;
   #frozen = NO_ROWS;
@@ -51,29 +54,35 @@ export class Tables {
     return { rows: this.changedRows + this.#frozen.rows, bytes: this.#changedBytes + this.#frozen.bytes };
   }
 
-  countChange(rows: TrackedRows, bytes: number): void {
+  /** The rows in memory of one format, which all its scopes share. */
+  layersOf<Layers extends CachingLayers>(format: object, create: () => Layers): Layers {
+    return this.#layers.getOrInsertComputed(format, create) as Layers;
+  }
+
+  /** Includes a scope in the next checkpoint. Call once, with its first change since the last one. */
+  track(rows: TrackedRows): void {
+    this.#changed.push(rows);
+  }
+
+  countChange(bytes: number): void {
     this.#changedBytes += bytes;
     this.changedRows++;
-    this.#changed.add(rows);
   }
 
   /**
    * Counts a newly cached row against the budget. Empties all caches when it is exceeded, so that a hit needs no
    * bookkeeping.
    */
-  countCached(rows: TrackedRows, bytes: number): void {
-    this.#caching.add(rows);
+  countCached(bytes: number): void {
     this.#cachedBytes += bytes;
     if (this.#cachedBytes <= this.#options.cacheBytes) return;
-    for (const one of this.#caching) one.clearCache();
-    this.#caching.clear();
+    for (const { cached } of this.#layers.values()) cached.clear();
     this.#cachedBytes = 0;
   }
 
   /** Takes a snapshot of all changed rows for a checkpoint. `end` must have been called on the previous snapshot. */
   freeze(): FrozenRows {
-    const all = [...this.#changed].map((rows) => rows.freeze());
-    this.#changed.clear();
+    const all = this.#changed.splice(0).map((rows) => rows.freeze());
     this.#frozen = { rows: this.changedRows, bytes: this.#changedBytes };
     this.changedRows = 0;
     this.#changedBytes = 0;

@@ -111,7 +111,7 @@ export function removeBlock(partition: Partition, block: Readonly<Block>): void 
 }
 
 function outdateListings({ listedSpans, storage }: Partition, block: Readonly<Block>): void {
-  if (listedSpans.size === 0 || storage.reader.formatOf(block)?.summary === undefined) return;
+  if (!listedSpans?.size || storage.reader.formatOf(block)?.summary === undefined) return;
   for (const { counter, records } of block.runs) {
     listedSpans.delete(rowIndexOf(counter, 1));
     listedSpans.delete(rowIndexOf(counter + records - 1, 1));

@@ -5,7 +5,6 @@ import { type Member, membersOf } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { heldPartitions } from '../../../common/held-partitions.ts';
 import type { Peers } from '../../../peers/peer-heartbeats.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { NodeActivity } from '../../../protocol/node-status.ts';
@@ -159,14 +158,15 @@ function layoutOf({ peers, placement }: Pick<Replica, 'peers' | 'placement'>): L
  * partition names and roots.
  */
 function summaryOf({ store, peers, kernel, secret }: Replica): Summary {
-  const partitions = heldPartitions(store)
-    .sort((a, b) => (a.partition < b.partition ? -1 : 1))
+  const partitions = store
+    .summaries({ hasRecords: true })
     .map(({ partition, records, head, root }) => ({
       partitionId: partition,
       records,
       head,
       root: Buffer.from(root).toString('hex'),
-    }));
+    }))
+    .toArray();
   const text = Buffer.from(partitions.map(({ partitionId, root }) => `${partitionId} ${root}\n`).join(''));
   const root = new Uint8Array(TAG_BYTES);
   kernel.tags(partitionKey(kernel, secret, ''), text, Uint32Array.of(text.length), root);

@@ -2,12 +2,11 @@
 
 import { MendlogError, packItems, toMendlogError, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
-import { isInternalPartition } from '@mendlog/core/extensions';
 import { compareZones, timeZoneNamed } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { partitionTotals } from '../../../cluster/catalog/create-trim-drop-partitions.ts';
-import { heldPartitions } from '../../../common/held-partitions.ts';
 import { KeyedMutex } from '../../../common/keyed-mutex.ts';
+import { knownNames } from '../../../common/matching-partitions.ts';
 import { coordinatorOf } from '../../../peers/coordinator-of-partition.ts';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.ts';
 import type { PartitionChange, PartitionDetails } from '../../../protocol/partition-details.ts';
@@ -21,7 +20,7 @@ import type { partitions } from './procedures.ts';
 const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000, descending: true };
 
 export function partitionsOnNode(parts: Replica<ReplicaCalls>): Handlers<typeof partitions> {
-  const { store, peers, catalog, changes, records } = parts;
+  const { peers, changes, records } = parts;
   const adoptions = new KeyedMutex();
 
   /** Executes a change on the partition's coordinator. */
@@ -43,9 +42,7 @@ export function partitionsOnNode(parts: Replica<ReplicaCalls>): Handlers<typeof 
   return {
     list({ cursor = '', limit }) {
       parts.recovery.expectFounded();
-      const names = new Set(catalog.existing().map(({ partition }) => partition));
-      for (const { partition } of heldPartitions(store)) names.add(partition);
-      const left = [...names].filter((name) => name > cursor && !isInternalPartition(name)).sort();
+      const left = knownNames(parts, { patterns: ['*'], after: cursor, limit: limit + 1 });
       const page = left.slice(0, limit).map((partition) => partitionTotals(parts, partition));
       const last = page.at(-1);
       return { partitions: page, ...(left.length > limit && last ? { next: last.partitionId } : {}) };

@@ -1,0 +1,87 @@
+// What keeps many partitions cheap: unloading, and the indexes of names and sizes.
+import { putKey } from '@mendlog/core';
+import { frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { TestStore } from '@mendlog/test-support/test-store';
+import { expect, test } from 'vitest';
+import { Largest } from '../../src/engine/indexes/largest-partitions.ts';
+import type { Partition } from '../../src/engine/indexes/partition.ts';
+
+const NAMES = ['a', 'b', 'c', 'd', 'e'];
+
+async function storeOfFive(): Promise<TestStore> {
+  const opened = new TestStore({ compression: 'none', settings: { loadedPartitionsMax: 3 } });
+  const groups = NAMES.map((name) => groupOf(name, [frameOf(1, `the value of ${name}`, { key: 'k' })]));
+  await opened.store.apply(groups, []);
+  return opened;
+}
+
+const partitionOf = ({ store }: TestStore, name: string): Partition =>
+  Reflect.get(store, 'state').partitions.get(name);
+const get = ({ store }: TestStore, name: string) => store.readKeys(name, [putKey('k')], 1000);
+
+test('unloading: a partition stays loaded until the limit of others has been, and a listing loads none', async () => {
+  await using opened = await storeOfFive();
+  await opened.reopen();
+  const { digests } = partitionOf(opened, 'a');
+  for (const name of ['b', 'c']) get(opened, name);
+  expect(opened.store.summaries().toArray()).toHaveLength(5);
+  expect(
+    opened.store.largestPartitions().flatMap((name) => [...opened.store.usage.extents(name)]),
+  ).toHaveLength(5);
+  expect(partitionOf(opened, 'a').digests).toBe(digests);
+  get(opened, 'd');
+  expect(partitionOf(opened, 'a').digests).not.toBe(digests);
+});
+
+test('unloading: unwritten rows stay, and those who have kept the old indexes see later changes', async () => {
+  await using opened = await storeOfFive();
+  const { blocks } = partitionOf(opened, 'a');
+  await opened.store.checkpoint();
+  const second = frameOf(2, 'second', { key: 'k' });
+  for (const name of NAMES.toReversed()) await opened.store.apply([groupOf(name, [second])], []);
+  expect(Array.from(blocks.entries(0), ([, { runs }]) => runs[0]?.counter)).toEqual([2]);
+  expect(NAMES.map((name) => get(opened, name))).toEqual(NAMES.map(() => [second]));
+  await opened.reopen();
+  expect(NAMES.map((name) => get(opened, name))).toEqual(NAMES.map(() => [second]));
+});
+
+test('unloading: a partition keeps what it knows of its corrupt records', async () => {
+  await using opened = await storeOfFive();
+  const [stored] = get(opened, 'a');
+  await opened.reopen(() => spoilFrame(opened.dataDir, stored as Uint8Array, 40));
+  expect(NAMES.map((name) => get(opened, name).length)).toEqual([0, 1, 1, 1, 1]);
+  expect(opened.store.integrity.damaged()).toMatchObject([{ partition: 'a', versions: [{ counter: 1 }] }]);
+});
+
+test('summaries: a dropped partition is not among those with records, until it is written again', async () => {
+  await using opened = await storeOfFive();
+  const { store } = opened;
+  const held = () =>
+    Array.from(store.summaries({ after: 'a', hasRecords: true }), ({ partition }) => partition);
+  await store.trim('b', 1);
+  await store.handover.discard('d');
+  expect([held(), store.totals()]).toMatchObject([['c', 'e'], { partitions: 4, records: 3 }]);
+  expect([...store.usage.extents('b')]).toEqual([]);
+  await store.apply([groupOf('d', [frame(1)]), groupOf('b', [frame(2)])], []);
+  expect([held(), store.totals()]).toMatchObject([['b', 'c', 'd', 'e'], { partitions: 5, records: 5 }]);
+});
+
+test('largest: equals the top of a sorted copy, and seldom reads all items', () => {
+  const [largest, all] = [
+    new Largest<{ storedBytes: number }>(5),
+    new Map<number, { storedBytes: number }>(),
+  ];
+  const sizesOf = (items: Iterable<{ storedBytes: number }>) => Array.from(items, (one) => one.storedBytes);
+  let reads = 0;
+  const counted = { size: 0, values: () => (++reads > 0 ? all.values() : undefined) };
+  for (let i = 0; i < 2000; i++) {
+    const [key, item] = [(i * 7919) % 101, all.getOrInsert((i * 7919) % 101, { storedBytes: 0 })];
+    item.storedBytes = ((i * i) % 97) >> (i >> 9);
+    if (i % 7 > 0) largest.update(item);
+    else if (all.delete(key)) largest.delete(item);
+    const expected = sizesOf(all.values()).sort((a, b) => b - a);
+    expect(sizesOf(largest.list({ ...counted, size: all.size } as typeof all))).toEqual(expected.slice(0, 5));
+  }
+  expect(reads).toBeLessThan(100);
+});

@@ -12,6 +12,14 @@ export function importMendlog(checkout = THIS_CHECKOUT): Promise<Mendlog> {
   return import(pathToFileURL(resolve(checkout, PACKAGE_ENTRY)).href);
 }
 
+/** Like importMendlog(), and sets the V8 flags that the checkout's own commands set. */
+export async function importServer(checkout?: string): Promise<Mendlog> {
+  const mendlog = await importMendlog(checkout);
+  // The previous release has only letHeapGrow().
+  (mendlog.tuneV8 ?? mendlog.letHeapGrow)();
+  return mendlog;
+}
+
 /** A checkout to measure, and the directory for the CPU profiles of its nodes. */
 export interface Build {
   readonly checkout: string;

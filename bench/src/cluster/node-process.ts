@@ -3,9 +3,9 @@
  * Reports readiness or its startup error, and exits on SIGTERM or when the parent disconnects.
  */
 import type { NodeOptions } from '@mendlog/node';
-import { importMendlog } from './checkout.ts';
+import { importServer } from './checkout.ts';
 
-const { createNode, letHeapGrow } = await importMendlog(process.argv[3]);
+const { createNode } = await importServer(process.argv[3]);
 const options: NodeOptions = JSON.parse(process.argv[2] ?? '{}');
 const stopped = new Promise<void>((resolve) => {
   process.once('SIGTERM', resolve);
@@ -13,8 +13,6 @@ const stopped = new Promise<void>((resolve) => {
 });
 
 try {
-  // As `mendlog serve` does.
-  letHeapGrow();
   await using _node = await createNode(options);
   process.send?.('');
   await stopped;

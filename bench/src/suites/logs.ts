@@ -24,6 +24,8 @@ import { expectSame } from '../logs/stores.ts';
 import { type LogQuery, type Workload, workloadOf } from '../logs/workloads.ts';
 
 const SYSTEMS = ['mendlog', 'victorialogs'] as const;
+/** The idle time after which both systems have flushed and merged what they were sent. */
+const SETTLED_SECONDS = 40;
 const AFTER_START_MS = 5000;
 const VARIANTS = 5;
 const QUERIES_AT_ONCE = 16;
@@ -32,7 +34,9 @@ const FLAGS = {
   file: LOG_FILE,
   lines: flag(COUNT, 'lines of the generated log', { default: 3_000_000, smoke: 6000 }),
   events: toggle('generate JSON events with hundreds of nested fields instead of a pino log'),
-  settle: flag(SECONDS, 'idle seconds after loading each system', { default: 40 }),
+  settle: flag(SECONDS, 'idle seconds after loading each system; fewer omit disk space and CPU time', {
+    default: SETTLED_SECONDS,
+  }),
   rounds: flag(COUNT, 'rounds, each on empty stores', { default: 3, smoke: 1 }),
   only: flag(listOf(oneOf(SYSTEMS)), 'systems to measure; mendlog alone needs no Go', {
     default: SYSTEMS.join(),
@@ -80,6 +84,7 @@ export default defineSuite(FLAGS, async (run, options) => {
       const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
       series.add('ingest, lines/s', name, (1000 * sent) / ms);
       await run.pause(1000 * settle);
+      if (settle < SETTLED_SECONDS) continue;
       series.add('ingest, CPU s', name, processSeconds(server.pid()));
       series.add('disk, MB', name, diskMegabytes(server.dataDir));
     }
@@ -88,6 +93,8 @@ export default defineSuite(FLAGS, async (run, options) => {
     for (const server of servers.values()) await server[Symbol.asyncDispose]();
   }
   printTable('Median and range of the rounds:', series.rows());
+  if (settle < SETTLED_SECONDS)
+    console.log(`\nDisk space and CPU time need --settle ${SETTLED_SECONDS}: until then, work is pending.`);
   if (systems.length < 2) return;
   const ratios = Object.keys(variants[0] ?? {}).map((label) => series.ratios(`${label}, ms`));
   const means = Array.from({ length: rounds }, (_, round) =>

@@ -47,6 +47,7 @@ export type { Gateway, GatewayOptions } from './process/gateway/gateway.ts';
 export type { PeerService, Service } from './process/in-process-api.ts';
 export { letHeapGrow } from './process/lifecycle/heap-growth.ts';
 export type { MendlogNode, ReadinessOptions } from './process/lifecycle/mendlog-node.ts';
+export { tuneV8 } from './process/lifecycle/v8-flags.ts';
 export type { Loss } from './protocol/loss-messages.ts';
 export type { ReadOutcome } from './protocol/record-service.ts';
 export type {

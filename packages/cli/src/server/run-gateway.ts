@@ -1,5 +1,5 @@
 /** `mendlog gateway`: runs a gateway until it is stopped. */
-import { createGateway, letHeapGrow } from '@mendlog/node';
+import { createGateway, tuneV8 } from '@mendlog/node';
 import { gatewayOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from '../common/config.ts';
 import { readPreviousSecret, readSecret } from '../common/secret.ts';
@@ -23,7 +23,7 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
   const { peer, config: file, stopWithStdin = false, ...settings } = options;
   const config = readConfig({ ...settings, peers: peer && peersFromText(peer.join(), '--peer') }, file);
   const gatewayOptions = gatewayOptionsOf(config);
-  letHeapGrow();
+  tuneV8();
   using _exit = promptExit();
   await using gateway = await createGateway({
     ...gatewayOptions,

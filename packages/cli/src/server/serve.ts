@@ -1,6 +1,6 @@
 /** `mendlog serve`: runs one node until it is stopped. */
 
-import { createNode, letHeapGrow } from '@mendlog/node';
+import { createNode, tuneV8 } from '@mendlog/node';
 import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
 import { needsMigration } from '@mendlog/storage';
 import { readConfig } from '../common/config.ts';
@@ -26,7 +26,7 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   const peers = peer && peersFromText(peer.join(), '--peer');
   const config = readConfig({ ...settings, dataDir, peers }, file);
   const nodeOptions = nodeOptionsOf(config);
-  letHeapGrow();
+  tuneV8();
   if (signal.aborted) return;
   // Exit at once on a signal during a start that may take minutes. The next start resumes a store migration.
   let mayBeWaiting = (nodeOptions.startup?.waitMs ?? 0) > 0;

@@ -80,7 +80,8 @@ export class RequestCaller implements Caller {
   }
 
   get isCancelled(): boolean {
-    return this.abandonment?.aborted === true || this.clock.now() >= this.deadlineMs;
+    if (this.abandonment?.aborted === true) return true;
+    return this.deadlineMs !== Number.POSITIVE_INFINITY && this.clock.now() >= this.deadlineMs;
   }
 }
 

@@ -1,6 +1,9 @@
 /**
  * Batches requests for the same partition and consistency level that arrive in one event-loop iteration into
  * one coordinator message, one commit and one metrics update. Partitions do not wait for each other.
+ *
+ * A commit costs the replicas as much as about a hundred records, and under load most iterations bring only a few. So
+ * while a large batch of writes is in flight, the next one stays open, as in Nagle's algorithm (RFC 896).
  */
 
 import { LIMITS, toMendlogError } from '@mendlog/core';
@@ -35,7 +38,14 @@ interface CoalescingOptions<Level extends WriteLevel, Item, Result> {
     caller: RequestCaller,
   ) => Promise<Results<Result>>;
   readonly bytesOf: (item: Item) => number;
+  /** Whether a batch waits for a large one that is in flight. */
+  readonly isPaced?: boolean;
 }
+
+/** The size from which a batch holds up the next. Smaller ones mean a light load, at which latency matters more. */
+export const LARGE_BATCH_ITEMS = 16;
+/** How long a batch may hold up the next, which matters if the replicas are far away or the coordinator has stopped. */
+export const HOLD_MS_MAX = 20;
 
 export type SubmitRequest<Level extends WriteLevel, Item, Result> = (
   of: CoalescingKey<Level>,
@@ -47,12 +57,29 @@ export function coalescingRequests<Level extends WriteLevel, Item, Result>({
   runtime,
   execute,
   bytesOf,
+  isPaced = false,
 }: CoalescingOptions<Level, Item, Result>): SubmitRequest<Level, Item, Result> {
-  const calls = new SharedCalls<Request<Level, Item>, Result>({
+  const iterationEnd = atIterationEnd(runtime);
+  /** For each key with a large batch in flight, resolves when the next may be sent. */
+  const holds = new Map<string, Promise<void>>();
+  const calls = new SharedCalls<Request<Level, Item>, Result, string>({
     itemsMax: LIMITS.rangesMax,
     loadOf: ({ item }) => bytesOf(item) / LIMITS.batchBytesTarget,
-    untilDue: atIterationEnd(runtime),
+    untilDue: isPaced ? (key) => iterationEnd().then(() => holds.get(key)) : iterationEnd,
   });
+
+  function sendAndHold(requests: Batch<Request<Level, Item>>, key: string): Promise<Results<Result>> {
+    if (!isPaced || requests.length < LARGE_BATCH_ITEMS) return send(requests);
+    const { promise: hold, resolve: release } = Promise.withResolvers<void>();
+    const timer = runtime.setTimeout(release, HOLD_MS_MAX);
+    holds.set(key, hold);
+    // The entry goes only as the held batches resume, so that no later one overtakes them.
+    void hold.then(() => {
+      runtime.clearTimeout(timer);
+      if (holds.get(key) === hold) holds.delete(key);
+    });
+    return send(requests).finally(release);
+  }
 
   async function send(requests: Batch<Request<Level, Item>>): Promise<Results<Result>> {
     const awaited = requests.filter(({ caller }) => !caller.isCancelled);
@@ -78,6 +105,6 @@ export function coalescingRequests<Level extends WriteLevel, Item, Result>({
 
   return (of, item, caller) => {
     const key = of.level === undefined ? of.partition : `${levelText(of.level)} ${of.partition}`;
-    return calls.submit(key, { of, item, caller }, send);
+    return calls.submit(key, { of, item, caller }, sendAndHold);
   };
 }

@@ -22,7 +22,7 @@ const GROWTH_MAX = 3;
 /** Round trips up to this long count as local: they are processing time, during which no data is on the wire. */
 const LOCAL_MS = 2;
 /** The spacing of marks on a local link. It is wider because a receipt there costs more than waiting for one. */
-const LOCAL_MARK_BYTES = 32 * 1024;
+const LOCAL_MARK_BYTES = 128 * 1024;
 /** After this long without a receipt, the idle time is left out of the next measurement. */
 const IDLE_MS = 2000;
 

@@ -227,6 +227,7 @@ export class RequestGuard {
     channel: 'messages' | 'request' | 'socket',
   ): CallerContext['spend'] {
     if (identity.isPeer) return () => {};
+    if (!this.#rateLimiter.isLimited) return () => this.#options.access?.expectValid(identity);
     const { socket, headers } = request;
     const key = rateLimitKey(identity, this.#addressOf(request));
     const isChunked = channel === 'request' && headers['transfer-encoding'] !== undefined;
@@ -235,7 +236,7 @@ export class RequestGuard {
       this.#chargedBytes.set(socket, socket.bytesRead);
       return bytes;
     };
-    if (channel === 'request' && this.#rateLimiter.isLimited)
+    if (channel === 'request')
       request.once('close', () => {
         const bytes = arrived();
         // Charge for the rest of the body, which counts against the caller's next request.

@@ -17,7 +17,8 @@ const UNCHARGED_JSON_BYTES = 64 * 1024;
 
 /** Returns the media type in lower case, without parameters. Empty if there is none. */
 export function mediaTypeOf({ headers }: IncomingMessage): string {
-  return ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
+  const type = headers['content-type'] ?? '';
+  return type === 'application/json' ? type : (type.toLowerCase().split(';')[0] ?? '').trim();
 }
 
 /**

@@ -33,7 +33,6 @@ type Inputs = Readonly<Record<number, unknown>>;
 
 /** Matches the procedure paths, and a query string of printable ASCII without a fragment. */
 const TARGET = /^\/trpc\/([\w.,]+)(\?[!"$-~]*)?$/;
-const NO_PARAMETERS = new URLSearchParams();
 const utf8 = new TextDecoder();
 
 /** The JSON calls by path, such as `hints.stats`. */
@@ -43,9 +42,9 @@ export type Procedures = ReadonlyMap<string, Declaration>;
 export function parseTrpcRequest(known: Procedures, request: IncomingMessage): TrpcRequest | undefined {
   const [, paths, query] = TARGET.exec(request.url ?? '') ?? [];
   if (paths === undefined || !isJsonRequest(request) || !isUnstreamed(request)) return undefined;
-  const parameters = query === undefined ? NO_PARAMETERS : new URLSearchParams(query);
-  if (parameters.has('connectionParams')) return undefined;
-  const isBatch = parameters.get('batch') === '1';
+  const parameters = query === undefined ? undefined : new URLSearchParams(query);
+  if (parameters?.has('connectionParams')) return undefined;
+  const isBatch = parameters?.get('batch') === '1';
   const isGet = request.method === 'GET';
   // A GET calls only queries. A POST calls either queries or mutations.
   let type: Declaration['type'] | undefined = isGet ? 'query' : undefined;
@@ -56,7 +55,7 @@ export function parseTrpcRequest(known: Procedures, request: IncomingMessage): T
     if (declared === undefined || declared.type !== type || type === 'subscription') return undefined;
     procedures.push({ path, declared });
   }
-  return { procedures, isBatch, input: isGet ? (parameters.get('input') ?? '') : undefined };
+  return { procedures, isBatch, input: isGet ? (parameters?.get('input') ?? '') : undefined };
 }
 
 /** Whether the method and media type are the usual ones. */
@@ -78,32 +77,31 @@ function isUnstreamed(request: IncomingMessage): boolean {
 export async function serveTrpc({ request, response, context }: Exchange, calls: TrpcRequest): Promise<void> {
   const ctx = trpcContext(context, request, calls.procedures.length);
   const errors: TRPCError[] = [];
-  let inputs: Promise<Inputs> | undefined;
-  const results = await Promise.all(
-    calls.procedures.map(async ({ path, declared }, i) => {
-      // The body is read only once a call has been admitted.
-      const getRawInput = async (): Promise<unknown> => {
-        inputs ??= readInputs(request, calls);
-        return (await inputs)[i];
-      };
-      try {
-        return { result: { data: await handleTrpc(declared, { ctx, path, getRawInput }) } };
-      } catch (thrown) {
+  let inputs: Promise<unknown> | undefined;
+  // The body is read only once a call has been admitted.
+  const read = (): Promise<unknown> => {
+    inputs ??= readInputs(request, calls);
+    return inputs;
+  };
+  const results = calls.procedures.map(({ path, declared }, i) => {
+    const getRawInput = calls.isBatch ? async () => ((await read()) as Inputs | undefined)?.[i] : read;
+    return handleTrpc(declared, { ctx, path, getRawInput }).then(
+      (data) => ({ result: { data } }),
+      (thrown: unknown) => {
         const error = trpcErrorOf(thrown);
         errors[i] = error;
         const config = t._config;
         return {
           error: getTRPCErrorShape({ config, error, type: declared.type, path, input: undefined, ctx }),
         };
-      }
-    }),
-  );
-  const text = offHeap(JSON.stringify(calls.isBatch ? results : results[0]));
-  response.writeHead(errors.length === 0 ? 200 : getHTTPStatusCode(results), {
-    'content-type': 'application/json',
-    'content-length': Buffer.byteLength(text),
-    ...retryHeaderOf(errors),
+      },
+    );
   });
+  const body = await (calls.isBatch ? Promise.all(results) : (results[0] as (typeof results)[0]));
+  const text = offHeap(JSON.stringify(body));
+  const headers = { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
+  if (errors.length === 0) response.writeHead(200, headers);
+  else response.writeHead(getHTTPStatusCode(body), { ...headers, ...retryHeaderOf(errors) });
   response.end(text);
 }
 
@@ -113,19 +111,18 @@ export function retryHeaderOf(errors: readonly TRPCError[]): { readonly 'retry-a
   return seconds === undefined ? {} : { 'retry-after': seconds };
 }
 
-/** Throws BAD_REQUEST, with the messages of tRPC's adapter. */
-async function readInputs(request: IncomingMessage, { input, isBatch }: TrpcRequest): Promise<Inputs> {
+/** Returns the input of a call, or the `Inputs` of a batch. Throws BAD_REQUEST, with the messages of tRPC's adapter. */
+async function readInputs(request: IncomingMessage, { input, isBatch }: TrpcRequest): Promise<unknown> {
   let inputs: unknown;
   try {
     const text = input ?? utf8.decode(await readJsonBytes(request));
-    if (text === '') return [];
+    if (text === '') return undefined;
     inputs = JSON.parse(text);
   } catch (cause) {
     const { message } = cause instanceof Error ? cause : toMendlogError(cause);
     throw new TRPCError({ code: 'BAD_REQUEST', message, cause });
   }
-  if (!isBatch) return [inputs];
-  if (isObject(inputs)) return inputs;
+  if (!isBatch || isObject(inputs)) return inputs;
   throw new TRPCError({
     code: 'BAD_REQUEST',
     message: '"input" needs to be an object when doing a batch call',

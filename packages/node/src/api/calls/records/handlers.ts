@@ -65,6 +65,7 @@ export function recordHandlers(
       );
     },
     bytesOf: draftBytes,
+    isPaced: true,
   });
   const write = ({ partitionId, consistency, bounds }: WriteInput, draft: Draft, caller: RequestCaller) =>
     submitWrite(

@@ -2,8 +2,8 @@
  * Batches requests for the same partition and consistency level that arrive in one event-loop iteration into
  * one coordinator message, one commit and one metrics update. Partitions do not wait for each other.
  *
- * A commit costs the replicas as much as about a hundred records, and under load most iterations bring only a few. So
- * while a large batch of writes is in flight, the next one stays open, as in Nagle's algorithm (RFC 896).
+ * A commit costs the replicas as much as about a hundred records. So while a large batch of writes is in flight, the next
+ * one stays open until it is as large, much as in Nagle's algorithm (RFC 896).
  */
 
 import { LIMITS, toMendlogError } from '@mendlog/core';
@@ -47,6 +47,15 @@ export const LARGE_BATCH_ITEMS = 16;
 /** How long a batch may hold up the next, which matters if the replicas are far away or the coordinator has stopped. */
 export const HOLD_MS_MAX = 20;
 
+/** A large batch in flight. */
+interface Hold {
+  /** Resolves when the next batch may be sent. */
+  readonly ended: Promise<void>;
+  readonly end: () => void;
+  /** The requests that the next batch still lacks to be as large. */
+  missing: number;
+}
+
 export type SubmitRequest<Level extends WriteLevel, Item, Result> = (
   of: CoalescingKey<Level>,
   item: Item,
@@ -60,25 +69,24 @@ export function coalescingRequests<Level extends WriteLevel, Item, Result>({
   isPaced = false,
 }: CoalescingOptions<Level, Item, Result>): SubmitRequest<Level, Item, Result> {
   const iterationEnd = atIterationEnd(runtime);
-  /** For each key with a large batch in flight, resolves when the next may be sent. */
-  const holds = new Map<string, Promise<void>>();
+  const holds = new Map<string, Hold>();
   const calls = new SharedCalls<Request<Level, Item>, Result, string>({
     itemsMax: LIMITS.rangesMax,
     loadOf: ({ item }) => bytesOf(item) / LIMITS.batchBytesTarget,
-    untilDue: isPaced ? (key) => iterationEnd().then(() => holds.get(key)) : iterationEnd,
+    untilDue: isPaced ? (key) => iterationEnd().then(() => holds.get(key)?.ended) : iterationEnd,
   });
 
   function sendAndHold(requests: Batch<Request<Level, Item>>, key: string): Promise<Results<Result>> {
     if (!isPaced || requests.length < LARGE_BATCH_ITEMS) return send(requests);
-    const { promise: hold, resolve: release } = Promise.withResolvers<void>();
-    const timer = runtime.setTimeout(release, HOLD_MS_MAX);
-    holds.set(key, hold);
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const timer = runtime.setTimeout(end, HOLD_MS_MAX);
+    holds.set(key, { ended, end, missing: requests.length });
     // The entry goes only as the held batches resume, so that no later one overtakes them.
-    void hold.then(() => {
+    void ended.then(() => {
       runtime.clearTimeout(timer);
-      if (holds.get(key) === hold) holds.delete(key);
+      if (holds.get(key)?.ended === ended) holds.delete(key);
     });
-    return send(requests).finally(release);
+    return send(requests).finally(end);
   }
 
   async function send(requests: Batch<Request<Level, Item>>): Promise<Results<Result>> {
@@ -105,6 +113,8 @@ export function coalescingRequests<Level extends WriteLevel, Item, Result>({
 
   return (of, item, caller) => {
     const key = of.level === undefined ? of.partition : `${levelText(of.level)} ${of.partition}`;
+    const hold = holds.get(key);
+    if (hold !== undefined && --hold.missing === 0) void iterationEnd().then(hold.end);
     return calls.submit(key, { of, item, caller }, sendAndHold);
   };
 }

@@ -186,6 +186,14 @@ test.each(['succeeds', 'fails', 'is slow'])(
   },
 );
 
+test('request coalescer: a batch that is as large as the one in flight is sent beside it', async () => {
+  const { iterate, sizes } = paced();
+  for (const count of [LARGE_BATCH_ITEMS, LARGE_BATCH_ITEMS - 1]) await iterate(count);
+  expect(sizes()).toEqual([LARGE_BATCH_ITEMS]);
+  for (const count of [3, LARGE_BATCH_ITEMS + 2, 1]) await iterate(count);
+  expect(sizes()).toEqual([LARGE_BATCH_ITEMS, LARGE_BATCH_ITEMS + 2, LARGE_BATCH_ITEMS + 2]);
+});
+
 test('request coalescer: held writes are sent once and in order, whenever a hold ends', async () => {
   const counts = [0, 1, LARGE_BATCH_ITEMS, LIMITS.rangesMax + 1];
   const step = fc.record({ count: fc.constantFrom(...counts), ends: fc.boolean() });

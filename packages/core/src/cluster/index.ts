@@ -32,6 +32,12 @@ export {
   type ChangeStep,
   type EntryContent,
 } from './catalog/catalog-change.ts';
+export {
+  CATALOG_LEVELS,
+  CATALOG_ROWS,
+  type CatalogDigests,
+  type CatalogRow,
+} from './catalog/catalog-digests.ts';
 export { catalogEntryText, checkPartitionOptions, mergeEntries } from './catalog/catalog-entry.ts';
 export {
   type CatalogAcceptance,
@@ -39,6 +45,7 @@ export {
   type CatalogPromise,
   type CatalogSeal,
   CatalogState,
+  isPlainDrop,
   type Learned,
   placedGroups,
 } from './catalog/catalog-state.ts';

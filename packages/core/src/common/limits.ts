@@ -104,7 +104,7 @@ export const LIMITS = {
   /** Retention rules of a cluster. */
   retentionRulesMax: 256,
   /** Partitions with explicit options. */
-  catalogEntriesMax: 65_536,
+  catalogEntriesMax: 131_072,
   /** Consumers per cluster, and per partition. */
   consumersMax: 10_000,
   partitionConsumersMax: 100,

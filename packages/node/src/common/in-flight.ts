@@ -34,7 +34,7 @@ export class InFlight {
       const ended = new Promise<void>((resolve) => {
         generation.end = resolve;
       });
-      this.#ended = Promise.all([this.#ended, ended]);
+      this.#ended = this.#ended.then(() => ended);
     }
     await this.#ended;
   }

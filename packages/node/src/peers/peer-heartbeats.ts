@@ -201,6 +201,10 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return this.#peers.values().every(({ isUpgraded }) => isUpgraded);
   }
 
+  isUpgraded(nodeId: string): boolean {
+    return this.#peers.get(nodeId)?.isUpgraded ?? false;
+  }
+
   /** All members, including those that are joining. */
   get nodeIds(): readonly string[] {
     return this.#nodeIds;

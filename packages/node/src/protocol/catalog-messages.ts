@@ -21,10 +21,25 @@ export interface CatalogRequest {
 }
 
 export interface CatalogResponse {
-  /** The responder's current entries for the partitions in the request. */
+  /** The responder's entries that have replaced those in the request. */
   readonly entries: readonly CatalogEntry[];
   readonly promise?: CatalogPromise;
   readonly acceptance?: CatalogAcceptance;
   readonly newer?: readonly CatalogEntry[];
   readonly sealed?: CatalogSeal;
+}
+
+/** The rows of the catalog's digest tree that one request compares. */
+export const COMPARED_ROWS_MAX = 32;
+
+/** What the responder has found different in the rows that a peer has described. */
+export interface CatalogDifferences {
+  /** The children of those rows that have to be compared next. */
+  readonly differing: readonly number[];
+  /** The responder's entries that the peer did not list. */
+  readonly entries: readonly CatalogEntry[];
+  /** The listed hashes of entries that the responder does not have. */
+  readonly lacking: readonly string[];
+  /** A partition that has no entry here, and whose entry elsewhere has a counter up to this one, was dropped. */
+  readonly forgottenTo: number;
 }

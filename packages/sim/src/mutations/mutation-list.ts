@@ -434,8 +434,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'promise-not-flushed',
     breaks: 'a node responds before its promise or acceptance is flushed',
     change: {
-      find: 'await this.#store.putCatalogEntries(slots);',
-      replace: 'this.#store.putCatalogEntries(slots).catch(() => {});',
+      find: 'await this.#put(slots);',
+      replace: 'this.#put(slots).catch(() => {});',
     },
     script: 'a catalog entry does not depend on an acceptance that a crash can undo',
     invariants: ['I11'],

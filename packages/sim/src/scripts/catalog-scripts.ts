@@ -101,7 +101,7 @@ async function startWithoutSync(
     node,
     clientTimeoutMs: 2000,
   });
-  s.refuse(ids, 'peer.catalog');
+  s.refuse(ids, 'peer.compareCatalog');
   return s;
 }
 

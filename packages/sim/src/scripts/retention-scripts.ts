@@ -119,7 +119,7 @@ function start(world: World, simulation: 'retention' | 'rules' | 'consumers'): P
 /** Keeps catalog changes from `a`, unless it asks a majority whether its entries are current. */
 function hideChangesFromLeader(s: ScriptedCluster): void {
   s.refuse('a', 'peer.mergeCatalog');
-  s.refuse('bc', 'peer.catalog');
+  s.refuse('bc', 'peer.compareCatalog');
 }
 
 function isTrimmed(s: ScriptedCluster): boolean {

@@ -3,8 +3,8 @@
  *
  *   promise --> accept --> learn        per partition, driven by catalog-change.ts
  *
- * The caller must flush the slots that a method returns and pass them to `keep`, one call at a time, so that
- * a crash cannot undo a response.
+ * The caller must flush the slots that a method returns and pass them to `keep`, one call at a time for each
+ * partition, so that a crash cannot undo a response.
  *
  * A partition's replica set is decided by its entry, or by its first write if it has none. To keep the two
  * from racing, a node rejects a new replication factor while it holds records above the floor. Once it has
@@ -14,7 +14,8 @@
  */
 
 import { LIMITS } from '../../common/limits.ts';
-import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.ts';
+import { type NameRange, SortedMap } from '../../common/sorted-map.ts';
+import type { DigestKernel } from '../../digest/kernel.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { ApplyResult } from '../../ports/store.ts';
 import type {
@@ -34,6 +35,7 @@ import {
   VERSION_LOWEST,
   type Version,
 } from '../../record/versions-and-ids.ts';
+import { CatalogDigests } from './catalog-digests.ts';
 import { catalogEntryText, mergeEntries } from './catalog-entry.ts';
 
 export interface CatalogStatePorts {
@@ -67,7 +69,7 @@ export type CatalogAcceptance = 'accepted' | 'outdated' | 'in-use';
 export interface CatalogSeal {
   /** The digest of all committed entries. */
   readonly digest: Uint8Array;
-  /** The node has no accepted proposal that is still undecided. */
+  /** No proposal up to the counter that the node has accepted is still undecided. */
   readonly isSettled: boolean;
 }
 
@@ -99,17 +101,23 @@ const EVERY_NAME = '*';
 
 export class CatalogState {
   readonly #ports: CatalogStatePorts;
-  readonly #slots = new Map<string, CatalogSlot>();
-  readonly #digest = new Uint8Array(ROW_BYTES);
+  readonly #slots = new SortedMap<CatalogSlot>();
+  readonly #digests: CatalogDigests;
+  /** Partitions that were dropped or never created, and have no options or undecided proposal. */
+  readonly #dropped = new Set<string>();
   /** Partitions for which this node rejects writes: it is not a replica, or placement is undecided. */
   readonly #closed = new Set<string>();
-  readonly #undecided = new Set<string>();
+  /** For each undecided partition, the counter of the first proposal that was accepted since it was last decided. */
+  readonly #undecided = new Map<string, number>();
   #clock = 0;
   #ofAll: CatalogSlot = emptySlot(EVERY_NAME);
 
   constructor(ports: CatalogStatePorts, slots: readonly CatalogSlot[]) {
     this.#ports = ports;
+    this.#digests = new CatalogDigests(ports.kernel, ports.key);
     this.keep(slots);
+    // A stored proposal may have replaced an earlier one.
+    for (const partition of this.#undecided.keys()) this.#undecided.set(partition, 0);
   }
 
   /** The committed entry. */
@@ -132,19 +140,21 @@ export class CatalogState {
     return this.#slots.get(partition)?.exists ?? false;
   }
 
-  /** All committed entries. */
-  get entries(): CatalogEntry[] {
-    return [...this.#slots.values()].filter((slot) => !isEmpty(slot)).map(entryOf);
+  /** The committed entries of a range of partitions, in name order. */
+  entries(range?: NameRange): IteratorObject<CatalogEntry, undefined> {
+    return this.#slots
+      .within(range)
+      .filter((slot) => !isEmpty(slot))
+      .map(entryOf);
   }
 
   /** Partitions with an accepted proposal whose outcome this node has not learned. */
   get undecided(): readonly string[] {
-    return [...this.#undecided];
+    return [...this.#undecided.keys()];
   }
 
-  /** The sum of the hashes of all committed entries, as a 24-byte row. */
-  get digest(): Uint8Array {
-    return this.#digest.slice();
+  get digests(): Omit<CatalogDigests, 'set'> {
+    return this.#digests;
   }
 
   /**
@@ -179,9 +189,16 @@ export class CatalogState {
     return this.#slots.size;
   }
 
+  get droppedCount(): number {
+    return this.#dropped.size;
+  }
+
   /** Partitions that were dropped, or never created, at or below this counter. */
   dropped(counter: number): string[] {
-    return [...this.#slots.values()].flatMap((slot) => (isOver(slot, counter) ? [slot.partition] : []));
+    return [...this.#dropped].filter((partition) => {
+      const slot = this.#slots.get(partition) as CatalogSlot;
+      return (isEmpty(slot) ? (slot.promised ?? slot.version) : slot.version).counter <= counter;
+    });
   }
 
   /** Throws OVERLOADED if the partition needs a new entry and the catalog is full. */
@@ -232,7 +249,7 @@ export class CatalogState {
 
   /** Accepted proposals in name order, starting after `after`. */
   ballots(after: string, limit: number): CatalogBallots {
-    const names = [...this.#undecided]
+    const names = this.undecided
       .filter((partition) => partition > after)
       .sort()
       .slice(0, limit);
@@ -281,14 +298,14 @@ export class CatalogState {
       }
     }
     const added = [...slots.keys()].filter((partition) => !this.#slots.has(partition)).length;
-    // Allow twice the limit: entries that peers have forgotten are removed only after a full sync.
+    // Allow twice the limit: entries that peers have forgotten are removed only at the end of a sync.
     if (this.#slots.size + added > 2 * LIMITS.catalogEntriesMax) throw tooMany();
     return { slots: [...slots.values()], disputed, moved: [...moved] };
   }
 
   /**
    * Promises, for all partitions at once, to reject every future proposal up to this counter. Once every node has done
-   * so, with equal entries and nothing undecided, the entries up to that counter can only be replaced by later ones.
+   * so, with none of those undecided, the entries up to that counter can only be replaced by later ones.
    */
   seal(counter: number): { answer: CatalogSeal; slots: readonly CatalogSlot[] } {
     this.raise(counter);
@@ -296,7 +313,8 @@ export class CatalogState {
       counter: Math.max(counter, this.#ofAll.promised?.counter ?? 0),
       origin: ORIGIN_HIGHEST,
     };
-    const answer = { digest: this.digest, isSettled: this.#undecided.size === 0 };
+    const isSettled = this.#undecided.values().every((first) => first > counter);
+    const answer = { digest: this.#digests.root, isSettled };
     return { answer, slots: [{ ...this.#ofAll, promised }] };
   }
 
@@ -319,10 +337,9 @@ export class CatalogState {
 
   forget(partitions: readonly string[]): void {
     for (const partition of partitions) {
-      const slot = this.#slots.get(partition);
-      if (slot === undefined) continue;
-      this.#addToDigest(slot, -1);
+      this.#digests.set(partition, undefined);
       this.#slots.delete(partition);
+      this.#dropped.delete(partition);
       this.reopen(partition);
     }
   }
@@ -336,12 +353,16 @@ export class CatalogState {
         this.#ofAll = slot;
         continue;
       }
-      const known = this.#slots.get(partition);
-      if (known !== undefined) this.#addToDigest(known, -1);
-      this.#addToDigest(slot, 1);
+      if (!isSameEntry(slot, this.#slots.get(partition) ?? emptySlot(partition)))
+        this.#digests.set(partition, isEmpty(slot) ? undefined : catalogEntryText(slot));
       this.#slots.set(partition, slot);
       if (accepted === undefined) this.#undecided.delete(partition);
-      else this.#undecided.add(partition);
+      else {
+        // @mutation replaced-proposal-settled
+        this.#undecided.getOrInsert(partition, accepted.version.counter);
+      }
+      if (accepted === undefined && isPlainDrop(slot)) this.#dropped.add(partition);
+      else this.#dropped.delete(partition);
       this.reopen(partition);
     }
   }
@@ -386,15 +407,6 @@ export class CatalogState {
     const ballots = [promised, accepted?.version ?? version, this.#ofAll.promised ?? version];
     return ballots.reduce(laterVersion, version);
   }
-
-  #addToDigest(slot: CatalogSlot, sign: 1 | -1): void {
-    if (isEmpty(slot)) return;
-    const { kernel, key } = this.#ports;
-    const text = Uint8Array.from(catalogEntryText(slot), (character) => character.charCodeAt(0));
-    const tag = new Uint8Array(TAG_BYTES);
-    kernel.tags(key, text, Uint32Array.of(text.length), tag);
-    kernel.addTags(this.#digest, Uint32Array.of(0), tag, sign);
-  }
 }
 
 /** A slot without a committed entry, for a node that has only promised or accepted. */
@@ -413,10 +425,14 @@ function entryOf(slot: CatalogSlot): CatalogEntry {
   return entry;
 }
 
-function isOver(slot: CatalogSlot, counter: number): boolean {
-  const { version, exists, options, promised = version, accepted } = slot;
-  const isPlain = !exists && Object.values(options).every((option) => option === undefined);
-  return isPlain && accepted === undefined && (isEmpty(slot) ? promised : version).counter <= counter;
+/** Whether the entry says no more than a missing one would, apart from its floor. */
+export function isPlainDrop({ exists, options }: CatalogEntry): boolean {
+  return !exists && Object.values(options).every((option) => option === undefined);
+}
+
+/** A quick test, which is true if one slot is a copy of the other with a new promise or proposal. */
+function isSameEntry(a: CatalogEntry, b: CatalogEntry): boolean {
+  return a.version === b.version && a.exists === b.exists && a.options === b.options && a.floor === b.floor;
 }
 
 /** The acceptor state that remains once an entry of this version is committed. */

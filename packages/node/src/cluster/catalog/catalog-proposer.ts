@@ -111,7 +111,10 @@ export class CatalogProposer {
     try {
       while (step !== undefined && step.need !== 'nothing') {
         if (step.need === 'content' && this.#options.runtime.now() > untilMs)
-          throw this.#failureOf(partition, 'contested');
+          throw new MendlogError(
+            'OVERLOADED',
+            `${partition} was not changed because the nodes took too long; try again later`,
+          );
         observer?.step(step, catalog.entry(partition));
         step = await this.#perform({ partition, change, decide, epoch, observer }, step);
       }

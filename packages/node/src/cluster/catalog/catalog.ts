@@ -1,11 +1,13 @@
 /**
- * This node's catalog: core's state, persisted in the store. Calls are serialized, because each depends on
- * the result of the previous one, and resolve after their changes are flushed.
+ * This node's catalog: core's state, persisted in the store. Calls take effect in order, in groups
+ * (grouped-steps.ts), and resolve after their changes are flushed.
  */
 
 import {
+  chunksOf,
   compareVersions,
   MendlogError,
+  type NameRange,
   ORIGIN_HIGHEST,
   placedAs,
   type Store,
@@ -15,21 +17,26 @@ import {
   blockingChange,
   type CatalogAcceptance,
   type CatalogBallots,
+  type CatalogDigests,
   type CatalogEntry,
+  type CatalogRow,
   type CatalogSlot,
   CatalogState,
   holdsAbove,
+  isPlainDrop,
   type Learned,
   type PartitionOptions,
   type ProposedEntry,
 } from '@mendlog/core/cluster';
 import { companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
+import { SharedCalls } from '@mendlog/transport/shared-calls';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { MembershipView } from '../../peers/membership-view.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
-import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.ts';
+import type { CatalogDifferences, CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
+import { GroupedSteps } from './grouped-steps.ts';
 import { PlacedWrites } from './placed-writes.ts';
 
 export interface CatalogOptions extends CommonParts<'self' | 'kernel' | 'secret'> {
@@ -43,6 +50,9 @@ export interface CatalogOptions extends CommonParts<'self' | 'kernel' | 'secret'
 
 /** The name from which the catalog's hash key is derived. No partition has this name. */
 const CATALOG_KEY_NAME = '';
+const TRIMS_AT_ONCE = 512;
+
+type Known = readonly Pick<CatalogEntry, 'partition' | 'version'>[];
 
 export class Catalog {
   readonly #store: Store;
@@ -53,7 +63,8 @@ export class Catalog {
   readonly writes: PlacedWrites;
   readonly #listeners: ((learned: Pick<Learned, 'disputed' | 'moved'>) => void)[] = [];
   readonly #commitListeners: ((partition: string) => void)[] = [];
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #steps = new GroupedSteps();
+  readonly #puts = new SharedCalls<readonly CatalogSlot[], true>({});
 
   constructor({ self, store, kernel, secret, placement, view, isInSync }: CatalogOptions) {
     this.#store = store;
@@ -103,7 +114,7 @@ export class Catalog {
 
   /** Partitions that were created, and not dropped since. */
   existing(): CatalogEntry[] {
-    return this.#state.entries.filter(({ exists }) => exists);
+    return [...this.entries().filter(({ exists }) => exists)];
   }
 
   isPlacedHere(partition: string, counted?: number): boolean {
@@ -124,7 +135,22 @@ export class Catalog {
 
   /** The sum of the hashes of all entries, as one 24-byte digest row. */
   get digest(): Uint8Array {
-    return this.#state.digest;
+    return this.#state.digests.root;
+  }
+
+  describe(index: number): ReturnType<CatalogDigests['describe']> {
+    return this.#state.digests.describe(index);
+  }
+
+  /** Finds what differs from the rows that a peer has described. */
+  compare(rows: readonly CatalogRow[]): CatalogDifferences {
+    const found = rows.map((row) => this.#state.digests.compare(row));
+    return {
+      differing: found.flatMap(({ differing }) => differing),
+      entries: found.flatMap(({ unlisted }) => unlisted.flatMap((partition) => this.entry(partition) ?? [])),
+      lacking: found.flatMap(({ lacking }) => lacking),
+      forgottenTo: this.forgottenTo,
+    };
   }
 
   /** Throws OVERLOADED if the catalog is full. */
@@ -136,8 +162,12 @@ export class Catalog {
     return this.#state.size;
   }
 
-  /** Names that were dropped or never created, and can be removed. */
-  dropped(counter = Number.MAX_SAFE_INTEGER): string[] {
+  get droppedCount(): number {
+    return this.#state.droppedCount;
+  }
+
+  /** Names that were dropped or never created up to this counter, and can be removed. */
+  dropped(counter: number): string[] {
     return this.#state.dropped(counter);
   }
 
@@ -172,27 +202,35 @@ export class Catalog {
    * commit and its trim.
    */
   async applyFloors(): Promise<void> {
-    await this.#trimTo(this.#state.entries);
+    await this.#trimTo([...this.entries()]);
   }
 
-  /** Entries in name order, starting after the given name. */
-  page(after: string, limit: number): CatalogEntry[] {
-    return this.#state.entries
-      .filter(({ partition }) => partition > after)
-      .sort((a, b) => (a.partition < b.partition ? -1 : 1))
-      .slice(0, limit);
+  /** The committed entries of a range of partitions, in name order. */
+  entries(range?: NameRange): IteratorObject<CatalogEntry, undefined> {
+    return this.#state.entries(range);
   }
 
   /** Handles a request from a proposer. */
   async answer({ entries, promise, accept, seal, newerThan }: CatalogRequest): Promise<CatalogResponse> {
     const state = this.#state;
-    return {
-      entries: entries.length === 0 ? [] : await this.merge(entries),
-      ...(promise && { promise: await this.#vote(() => state.promise(promise.partition, promise.version)) }),
-      ...(accept === undefined ? {} : { acceptance: await this.#accept(accept) }),
-      ...(seal === undefined ? {} : { sealed: await this.#vote(() => state.seal(seal)) }),
-      ...(newerThan === undefined ? {} : { newer: this.#newerThan(newerThan) }),
+    const respond = async (): Promise<CatalogResponse> => {
+      await this.#merge(entries);
+      return {
+        entries: this.#newerThan(entries),
+        ...(promise && {
+          promise: await this.#vote(() => state.promise(promise.partition, promise.version)),
+        }),
+        ...(accept && { acceptance: await this.#accept(accept) }),
+        ...(seal !== undefined && { sealed: await this.#vote(() => state.seal(seal)) }),
+      };
     };
+    const changed = [...entries, promise, accept].flatMap((one) => one?.partition ?? []);
+    let response: CatalogResponse = { entries: [] };
+    if (seal !== undefined) response = await this.#steps.runAlone(respond);
+    else if (changed.length > 0) response = await this.#steps.run(changed, respond);
+    if (newerThan === undefined) return response;
+    this.#expectInSync();
+    return { ...response, newer: this.#newerThan(newerThan) };
   }
 
   /**
@@ -200,15 +238,14 @@ export class Catalog {
    * have been handled.
    */
   ballots(after: string, limit: number): Promise<CatalogBallots> {
-    return this.#serialized(async () => this.#state.ballots(after, limit));
+    return this.#steps.runAlone(async () => this.#state.ballots(after, limit));
   }
 
   inherit(ballots: CatalogBallots): Promise<void> {
-    return this.#serialized(() => this.#persist(this.#state.inherit(ballots)));
+    return this.#steps.runAlone(() => this.#persist(this.#state.inherit(ballots)));
   }
 
-  #newerThan(known: NonNullable<CatalogRequest['newerThan']>): CatalogEntry[] {
-    this.#expectInSync();
+  #newerThan(known: Known): CatalogEntry[] {
     return known.flatMap(({ partition, version }) => {
       const entry = this.entry(partition);
       return entry !== undefined && compareVersions(entry.version, version) > 0 ? entry : [];
@@ -216,83 +253,82 @@ export class Catalog {
   }
 
   /**
-   * Handles a request to promise or to seal. A recovering store rejects with NO_VOTE, as in `#accept`, because it does
-   * not know what the store that it replaces had accepted.
+   * Handles a request to promise, accept or seal. A recovering store rejects with NO_VOTE, because it does not know what
+   * the store that it replaces had accepted.
    */
-  #vote<Answer>(decide: () => { answer: Answer; slots: readonly CatalogSlot[] }): Promise<Answer> {
-    return this.#serialized(async () => {
-      this.#expectInSync();
-      const { answer, slots } = decide();
+  async #vote<Answer>(decide: () => { answer: Answer; slots: readonly CatalogSlot[] }): Promise<Answer> {
+    this.#expectInSync();
+    const { answer, slots } = decide();
+    await this.#persist(slots);
+    return answer;
+  }
+
+  async #accept(entry: ProposedEntry): Promise<CatalogAcceptance> {
+    this.#expectInSync();
+    this.#state.close(entry);
+    try {
+      // Wait for the writes already admitted, so that the decision sees them.
+      await this.writes.settled();
+      return await this.#vote(() => this.#state.accept(entry));
+    } finally {
+      this.#state.reopen(entry.partition);
+    }
+  }
+
+  /**
+   * Commits entries that are committed elsewhere, trims dropped partitions, and flushes both. Rejects with OVERLOADED if
+   * the catalog would overflow.
+   */
+  async merge(entries: readonly CatalogEntry[]): Promise<void> {
+    await this.answer({ entries });
+  }
+
+  async #merge(entries: readonly CatalogEntry[]): Promise<void> {
+    const { slots, disputed, moved } = this.#state.learn(entries);
+    if (slots.length > 0) await this.#put(slots);
+    await this.#trimTo(slots);
+    this.#state.keep(slots);
+    for (const { partition } of slots) for (const listener of this.#commitListeners) listener(partition);
+    if (disputed.length + moved.length > 0)
+      for (const listener of this.#listeners)
+        listener({ disputed, moved: [...moved, ...moved.flatMap(companionsOf)] });
+  }
+
+  /**
+   * Removes the entries of those of these partitions that were dropped up to `counter`, and the promises up to it. All
+   * nodes must know those drops, and must already reject proposals up to the counter (see catalog-cleaner.ts).
+   */
+  forget(partitions: readonly string[], counter: number): Promise<void> {
+    const named = new Set(partitions);
+    return this.#steps.runAlone(async () => {
+      const over = this.dropped(counter).filter((name) => named.has(name) || this.entry(name) === undefined);
+      const { slots, gone } = this.#state.past(over, counter);
       await this.#persist(slots);
-      return answer;
+      await this.#store.deleteCatalogEntries(gone);
+      this.#state.forget(gone);
     });
-  }
-
-  #accept(entry: ProposedEntry): Promise<CatalogAcceptance> {
-    return this.#serialized(async () => {
-      this.#expectInSync();
-      this.#state.close(entry);
-      try {
-        // Wait for the writes already admitted, so that the decision sees them.
-        await this.writes.settled();
-        const { answer, slots } = this.#state.accept(entry);
-        await this.#persist(slots);
-        return answer;
-      } finally {
-        this.#state.reopen(entry.partition);
-      }
-    });
-  }
-
-  /**
-   * Commits entries that are committed elsewhere, trims dropped partitions, and flushes both. Returns this
-   * node's current entries for those partitions. Rejects with OVERLOADED if the catalog would overflow.
-   */
-  merge(entries: readonly CatalogEntry[]): Promise<CatalogEntry[]> {
-    return this.#serialized(async () => {
-      const { slots, disputed, moved } = this.#state.learn(entries);
-      if (slots.length > 0) await this.#store.putCatalogEntries(slots);
-      await this.#trimTo(slots);
-      this.#state.keep(slots);
-      for (const { partition } of slots) for (const listener of this.#commitListeners) listener(partition);
-      if (disputed.length + moved.length > 0)
-        for (const listener of this.#listeners)
-          listener({ disputed, moved: [...moved, ...moved.flatMap(companionsOf)] });
-      const names = new Set(entries.map(({ partition }) => partition));
-      return [...names].flatMap((partition) => this.#state.entry(partition) ?? []);
-    });
-  }
-
-  /**
-   * Removes the entries of partitions dropped up to this counter. All nodes must have the same entries, and must
-   * already reject proposals up to the counter (see catalog-cleaner.ts).
-   */
-  forgetDropped(counter: number): Promise<void> {
-    return this.#serialized(() => this.#forget(this.#state.dropped(counter), counter));
   }
 
   /**
    * Removes the names that are missing on a peer that knew all entries up to `counter`. They were dropped,
    * although this node may not know it if it was restored from a backup.
    */
-  async forgetMissing(present: ReadonlySet<string>, counter: number): Promise<void> {
-    const isMissing = (partition: string) => !present.has(partition);
-    const dropped = new Set(this.dropped(counter));
-    const version = { counter, origin: ORIGIN_HIGHEST };
-    const entries = this.#state.entries
-      .filter((entry) => isMissing(entry.partition) && !dropped.has(entry.partition))
-      .filter((entry) => entry.version.counter <= counter)
-      .map(({ partition }) => ({ partition, version, exists: false, options: {}, floor: 0, chosen: true }));
-    if (entries.length > 0) await this.merge(entries);
-    await this.#serialized(() => this.#forget(this.#state.dropped(counter).filter(isMissing), counter));
-  }
-
-  async #forget(partitions: readonly string[], counter: number): Promise<void> {
-    if (partitions.length === 0 && counter <= this.forgottenTo) return;
-    const { slots, gone } = this.#state.past(partitions, counter);
-    await this.#persist(slots);
-    await this.#store.deleteCatalogEntries(gone);
-    this.#state.forget(gone);
+  async forgetMissing(missing: readonly string[], counter: number): Promise<void> {
+    const old = missing
+      .flatMap((name) => this.entry(name) ?? [])
+      .filter(({ version }) => version.counter <= counter);
+    if (old.length === 0 && counter <= this.forgottenTo) return;
+    const drop = {
+      version: { counter, origin: ORIGIN_HIGHEST },
+      exists: false,
+      options: {},
+      floor: 0,
+      chosen: true,
+    };
+    await this.merge(
+      old.flatMap((entry) => (isPlainDrop(entry) ? [] : { ...drop, partition: entry.partition })),
+    );
+    await this.forget(missing, counter);
   }
 
   #expectInSync(): void {
@@ -303,20 +339,27 @@ export class Catalog {
       );
   }
 
-  #serialized<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#last.then(work);
-    this.#last = result.catch(() => undefined);
-    return result;
-  }
-
   async #persist(slots: readonly CatalogSlot[]): Promise<void> {
     // @mutation promise-not-flushed
-    if (slots.length > 0) await this.#store.putCatalogEntries(slots);
+    if (slots.length > 0) await this.#put(slots);
     this.#state.keep(slots);
   }
 
-  async #trimTo(entries: Iterable<CatalogEntry>): Promise<void> {
-    for (const { partition, floor } of entries)
-      if (floor > 0) await adoptTrim(this.#store, { partition, counter: floor });
+  /** Stores the slots in one write with those of the other steps of the group. */
+  #put(slots: readonly CatalogSlot[]): Promise<unknown> {
+    return this.#puts.submit(undefined, slots, async (lists) => {
+      await this.#store.putCatalogEntries(lists.flat());
+      return lists.map(() => true);
+    });
+  }
+
+  async #trimTo(entries: readonly CatalogEntry[]): Promise<void> {
+    const due = entries.filter(
+      ({ partition, floor }) => floor > 0 && floor > this.#store.trimmedTo(partition),
+    );
+    for (const chunk of chunksOf(due, TRIMS_AT_ONCE))
+      await Promise.all(
+        chunk.map(({ partition, floor }) => adoptTrim(this.#store, { partition, counter: floor })),
+      );
   }
 }

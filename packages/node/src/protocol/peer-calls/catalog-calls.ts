@@ -1,9 +1,14 @@
 /** The peer calls for the catalog of partitions. */
 
-import { LIMITS } from '@mendlog/core';
-import type { CatalogBallots, CatalogEntry, EpochBallots } from '@mendlog/core/cluster';
+import { LIMITS, TAG_BYTES } from '@mendlog/core';
+import {
+  CATALOG_ROWS,
+  type CatalogBallots,
+  type CatalogEntry,
+  type EpochBallots,
+} from '@mendlog/core/cluster';
 import { z } from 'zod';
-import type { CatalogResponse } from '../catalog-messages.ts';
+import { type CatalogDifferences, type CatalogResponse, COMPARED_ROWS_MAX } from '../catalog-messages.ts';
 import type { PartitionDetails } from '../partition-details.ts';
 import { mutation, query } from '../peer-call.ts';
 import {
@@ -37,11 +42,23 @@ const CatalogEntryShape = z.object({
 /** The maximum number of replica lists in a proposal: the partition's current one and its future one. */
 const CATALOG_LISTS_MAX = 2;
 
+/** Far more entries than a bucket of a full catalog has. */
+const ROW_HASHES_MAX = 1024;
+
+const CatalogRowShape = z.object({
+  index: z
+    .int()
+    .min(0)
+    .max(CATALOG_ROWS - 1),
+  isListed: z.boolean(),
+  hashes: z.array(z.string().max(TAG_BYTES)).max(ROW_HASHES_MAX).readonly(),
+});
+
 export const catalogCalls = {
-  /**
-   * Returns a page of catalog entries in name order. A partition that has no entry here, and whose entry elsewhere has
-   * a counter up to `forgottenTo`, was dropped.
-   */
+  compareCatalog: query(z.object({ rows: z.array(CatalogRowShape).max(COMPARED_ROWS_MAX) }), {
+    inAnyEpoch: true,
+  }).returns<CatalogDifferences>(),
+  /** Returns a page of catalog entries in name order, for the previous release. See CatalogDifferences. */
   catalog: query(PageOfNames, { inAnyEpoch: true }).returns<{
     readonly entries: CatalogEntry[];
     readonly forgottenTo: number;

@@ -43,8 +43,9 @@ export function catalogHandlers({
   storedMembership,
 }: Replica): Handlers<typeof catalogCalls> {
   return {
+    compareCatalog: ({ rows }) => catalog.compare(rows),
     catalog: ({ after, limit }) => ({
-      entries: catalog.page(after, limit),
+      entries: [...catalog.entries({ after }).take(limit)],
       forgottenTo: catalog.forgottenTo,
     }),
     async ballots({ after, limit }) {

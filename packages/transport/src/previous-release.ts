@@ -2,7 +2,8 @@
  * All that this release does for the nodes, gateways and clients of the previous one, ff76e69, and its refusal of older
  * ones. Each release rewrites this file. Both speak the same protocol versions (protocol.ts). Its clients also
  * call `relay.nodes`, which nothing else does. Its nodes fetch
- * and serve only whole catalogs, with `peer.catalog` (catalog-sync.ts). Pages cannot import this file, so packages/browser/src/tail.ts has two
+ * and serve only whole catalogs, with `peer.catalog` (catalog-sync.ts), and take the steps of partition
+ * changes one by one (shared-requests.ts). Pages cannot import this file, so packages/browser/src/tail.ts has two
  * cases of its own.
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';

@@ -29,7 +29,7 @@ export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
  * enough, so a call to an unhealthy node can be abandoned.
  */
 export function needsOnlyMajority(path: string): boolean {
-  return /^peer\.(mergeCatalog|trim|fence)$/.test(path);
+  return /^peer\.(mergeCatalog|changeCatalog|trim|fence|fenceAll)$/.test(path);
 }
 
 /** Whether a majority of these nodes is left without one of them. If not, such a step must wait for each. */

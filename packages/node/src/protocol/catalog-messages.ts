@@ -1,3 +1,4 @@
+import type { ErrorShape } from '@mendlog/core';
 import type {
   CatalogAcceptance,
   CatalogEntry,
@@ -28,6 +29,11 @@ export interface CatalogResponse {
   readonly newer?: readonly CatalogEntry[];
   readonly sealed?: CatalogSeal;
 }
+
+export type CatalogOutcome = CatalogResponse | { readonly error: ErrorShape };
+
+/** The requests of partition changes that share one call. */
+export const SHARED_REQUESTS_MAX = 256;
 
 /** The rows of the catalog's digest tree that one request compares. */
 export const COMPARED_ROWS_MAX = 32;

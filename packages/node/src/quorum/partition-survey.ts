@@ -1,6 +1,7 @@
 /** Queries a partition's replicas for metadata, without reading or repairing records. */
 
 import {
+  codeOf,
   type KeyRange,
   LIMITS,
   type Listing,
@@ -22,7 +23,7 @@ import {
 } from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { atIterationEnd, SharedCalls } from '@mendlog/transport/shared-calls';
+import { atIterationEnd, SharedCalls, sendEachAlone } from '@mendlog/transport/shared-calls';
 import type { CommonParts } from '../peers/common-parts.ts';
 import type { PeerCalls, Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
@@ -67,10 +68,12 @@ const ANY_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_HIGHEST, li
 export class PartitionSurvey {
   readonly #options: PartitionSurveyOptions;
   readonly #fetchOutline: FetchOutline;
+  readonly #listings: SharedCalls<string, Listing>;
 
   constructor(options: PartitionSurveyOptions) {
     this.#options = options;
     this.#fetchOutline = sharingOutlineCalls(options);
+    this.#listings = new SharedCalls({ itemsMax: LIMITS.rangesMax, untilDue: atIterationEnd(options.runtime) });
   }
 
   /**
@@ -169,17 +172,27 @@ export class PartitionSurvey {
 
   /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */
   async isKnown(partition: string): Promise<boolean> {
-    const { store } = this.#options;
-    const responses = await this.#collect<Listing | undefined>(partition, {
+    const { store, peers } = this.#options;
+    const responses = await this.#collect<Listing>(partition, {
       here: () => store.list(partition, ANY_RECORD),
-      there: async ({ peer }, replicas, opts) =>
-        (await peer.list.query({ ranges: [{ partition, range: ANY_RECORD }], asVote: true, replicas }, opts))
-          .listings[0],
+      there: ({ node, peer }, replicas, opts) => {
+        const list = async (names: string[]): Promise<Listing[]> => {
+          const ranges = names.map((name) => ({ partition: name, range: ANY_RECORD }));
+          return (await peer.list.query({ ranges, asVote: true, replicas }, opts)).listings;
+        };
+        return this.#listings.submit(`${peers.view.epoch} ${replicas} ${node}`, partition, (names) =>
+          list(names).catch((thrown: unknown) => {
+            // The peer may be in sync on some of them.
+            if (names.length === 1 || codeOf(thrown) !== 'NO_VOTE') throw thrown;
+            return sendEachAlone(names, list);
+          }),
+        );
+      },
       needed: (replicas, usable) => Math.max(responsesNeeded('QUORUM', replicas), usable),
     });
     const listings = [...responses.values()];
-    const heads = listings.map((listing) => listing?.head ?? 0);
-    return Math.max(...heads) > Math.max(...listings.map((listing) => listing?.trimmedTo ?? 0));
+    const heads = listings.map((listing) => listing.head);
+    return Math.max(...heads) > Math.max(...listings.map((listing) => listing.trimmedTo));
   }
 
   #collect<Result>(partition: string, request: SurveyRequest<Result>): Promise<Map<string, Result>> {

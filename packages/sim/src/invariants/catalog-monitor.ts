@@ -93,6 +93,7 @@ export class CatalogMonitor extends Monitor {
   stored(disk: Disk): void {
     const versions = this.#versionsOnDisk.getOrInsertComputed(disk, () => new Map<string, Version>());
     for (const [partition, slot] of disk.contents.catalog) {
+      if (partition === '*') continue;
       const order = compareVersions(slot.version, versions.get(partition) ?? VERSION_LOWEST);
       versions.set(partition, slot.version);
       if (order < 0) this.#violated(partition, `a node goes back to ${entryText(slot)}`);

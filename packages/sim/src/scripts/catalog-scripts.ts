@@ -1,5 +1,6 @@
 /** Scripts of changes to a partition's catalog entry that compete with each other, with writes and with reads. */
 
+import { ORIGIN_LOWEST } from '@mendlog/core';
 import type { NodeHandlers } from '@mendlog/node/internal';
 import type { World } from '../world/world.ts';
 import {
@@ -56,6 +57,17 @@ export const CATALOG_SCRIPTS: Scripts = {
     const finishLater = await holdProposal(s, 'ab', () => configure(s, 'c', SECOND));
     required(await finishEarlier(), 'the earlier change has failed');
     required(await finishLater(), 'the later change has failed');
+  },
+
+  async 'a catalog proposal is rejected if it arrives together with a later ballot'(world) {
+    const { catalog } = (await startWithoutSync(world, 'abc', 3)).node('a').replica;
+    const [earlier, later] = [catalog.nextVersion(ORIGIN_LOWEST), catalog.nextVersion(ORIGIN_LOWEST)];
+    const accept = { partition: PARTITION, version: earlier, exists: true, options: {}, floor: 0 };
+    const [, { acceptance }] = await Promise.all([
+      catalog.answer({ entries: [], promise: { partition: PARTITION, version: later } }),
+      catalog.answer({ entries: [], accept }),
+    ]);
+    if (acceptance !== 'outdated') world.violated('I11', 'a has broken its promise');
   },
 
   async 'a partition does not move away from a record that is written during the change'(world) {

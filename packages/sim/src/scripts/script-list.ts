@@ -2,6 +2,7 @@
  * Scripts stage, step by step, the situations that random runs seldom reach. The seed still varies their latencies, and
  * every seed must give a clean run.
  */
+import { CLEANUP_SCRIPTS } from './cleanup-scripts.ts';
 import type { World } from '../world/world.ts';
 import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.ts';
 import { APPEND_SCRIPTS } from './append-scripts.ts';
@@ -37,6 +38,7 @@ export const SCRIPTS: Scripts = {
   ...REGISTER_SCRIPTS,
   ...STORAGE_SCRIPTS,
   ...CATALOG_SCRIPTS,
+  ...CLEANUP_SCRIPTS,
   ...RETENTION_SCRIPTS,
   ...ANTI_ENTROPY_SCRIPTS,
   ...PURGE_SCRIPTS,

@@ -18,10 +18,12 @@ import type { CatalogChangeObserver, ReplicationObserver } from '../../ports/obs
 import { canSpareOne } from '../../protocol/call-routing.ts';
 import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.ts';
 import type { Catalog } from './catalog.ts';
+import type { SharedRequests } from './shared-requests.ts';
 
 export interface CatalogProposerOptions
   extends CommonParts<'incarnation' | 'runtime' | 'log' | 'peers' | 'placement'> {
   readonly catalog: Catalog;
+  readonly requests: SharedRequests;
   readonly observer?: ReplicationObserver | undefined;
 }
 
@@ -295,25 +297,17 @@ export class CatalogProposer {
       needed = [],
     }: { epoch?: number; needed?: readonly string[] | undefined } = {},
   ): Promise<Map<string, Result>> {
-    const { catalog, peers } = this.#options;
+    const { catalog, peers, requests } = this.#options;
     const results = new Map<string, Result>();
     const callOne = (nodeId: string) =>
       call((request) => {
         if (nodeId === peers.self) return peers.view.within(epoch, () => catalog.answer(request));
         peers.view.expect(epoch);
-        return peers
-          .connectionTo(nodeId)
-          .call.peer.mergeCatalog.mutate(toWire(request), { mayAbandon: !needed.includes(nodeId) });
+        return requests.step(nodeId, request, !needed.includes(nodeId));
       });
     const fit = peers.worthWaitingFor(nodeIds);
     const live = nodeIds.filter((id) => fit.includes(id) || (needed.includes(id) && peers.isAlive(id)));
     await Promise.allSettled(live.map(async (nodeId) => results.set(nodeId, await callOne(nodeId))));
     return results;
   }
-}
-
-/** Converts a request to the mutable arrays that the schema expects. */
-function toWire({ entries, accept, ...rest }: CatalogRequest) {
-  const lists = accept?.lists?.map((list) => [...list]);
-  return { entries: [...entries], ...(accept && { accept: { ...accept, lists } }), ...rest };
 }

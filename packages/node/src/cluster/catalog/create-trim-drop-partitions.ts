@@ -35,10 +35,12 @@ import type { PartitionChange, PartitionDetails, PartitionTotals } from '../../p
 import type { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { Catalog } from './catalog.ts';
+import type { SharedRequests } from './shared-requests.ts';
 import type { CatalogProposer, Decide } from './catalog-proposer.ts';
 
 export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly catalog: Catalog;
+  readonly requests: SharedRequests;
   readonly survey: Pick<PartitionSurvey, 'isKnown'>;
   /** Returns the highest counter that this node knows of, or NOT_IN_SYNC if its replica is not in sync. */
   readonly reportHead: (partition: string) => number;
@@ -271,16 +273,11 @@ export class PartitionChanges {
 
   /** Returns the highest counter among a majority of the replicas, so no write acknowledged at QUORUM is above it. */
   async #head(partition: string, replicas: ReplicaSet): Promise<number> {
-    const { reportHead, peers } = this.#options;
+    const { reportHead, peers, requests } = this.#options;
     this.#expectMajority(replicas, partition);
     let head = 0;
-    const headAt = async (nodeId: string): Promise<number> => {
-      if (nodeId === peers.self) return reportHead(partition);
-      const { heads } = await peers.connectionTo(nodeId).call.peer.heads.query({ partitions: [partition] });
-      return heads[0] ?? NOT_IN_SYNC;
-    };
     const done = await this.#onLive(replicas, async (nodeId) => {
-      const reported = await headAt(nodeId);
+      const reported = nodeId === peers.self ? reportHead(partition) : await requests.head(nodeId, partition);
       if (reported === NOT_IN_SYNC)
         throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
       head = Math.max(head, reported);
@@ -291,20 +288,13 @@ export class PartitionChanges {
 
   /** Forces later acknowledged writes above the counter, so that the drop can never delete them. */
   async #fence(partition: string, counter: number, replicas: ReplicaSet): Promise<void> {
-    const { peers, store } = this.#options;
+    const { peers, store, requests } = this.#options;
     if (counter === 0) return;
     const done = await this.#onLive(replicas, async (nodeId) => {
-      if (nodeId === peers.self) {
-        await store.fence(partition, counter, store.summary(partition)?.purgedTo ?? 0);
-        return;
-      }
-      const { fence, purgeDigest } = peers.connectionTo(nodeId).call.peer;
-      const { purgedTo } = await purgeDigest.query({ partition });
-      const { raised } = await fence.mutate(
-        { partition, counter, purgedTo },
-        { mayAbandon: canSpareOne(replicas) },
-      );
-      if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
+      const isRaised = await (nodeId === peers.self
+        ? store.fence(partition, counter, store.purgedTo(partition))
+        : requests.fence(nodeId, { partition, counter }, canSpareOne(replicas)));
+      if (!isRaised) throw new MendlogError('OVERLOADED', `${nodeId} could not fence ${partition}`);
     });
     if (done.size < majorityOf(replicas))
       throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} responded: it was not dropped`);

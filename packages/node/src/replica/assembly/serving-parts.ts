@@ -1,5 +1,6 @@
 /** The third stage of a replica's startup: the components that coordinate reads, writes and partition changes. */
 
+import { SharedRequests } from '../../cluster/catalog/shared-requests.ts';
 import { MendlogError } from '@mendlog/core';
 import { NOT_IN_SYNC } from '@mendlog/core/quorum';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
@@ -49,7 +50,8 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     mayDiffer: (partitions) => antiEntropy.repairSoon(partitions, 'divergence'),
   });
   load.follow(quorumWrites.coordinator, keyReads.coordinator);
-  const entries = new CatalogProposer(parts);
+  const requests = new SharedRequests(parts);
+  const entries = new CatalogProposer({ ...parts, requests });
   recovery.onStoreReplaced((nodeId) => {
     entries.storeReplaced(nodeId);
     quorumWrites.notify((writes) => writes.onStoreReplaced(nodeId));
@@ -99,6 +101,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const changes = new PartitionChanges({
     ...parts,
     entries,
+    requests,
     guard: serial,
     reportHead: (partition) => quorumWrites.coordinator.reportHeads([partition])[0] ?? NOT_IN_SYNC,
   });

@@ -38,6 +38,7 @@ export function membershipHandlers(replica: Replica): Handlers<typeof membership
 
 /** Serves the peer calls for the catalog of partitions. */
 export function catalogHandlers({
+  store,
   catalog,
   changes,
   storedMembership,
@@ -53,6 +54,14 @@ export function catalogHandlers({
       return epochs === undefined ? ballots : { ...ballots, epochs };
     },
     mergeCatalog: (request) => catalog.answer(request),
+    changeCatalog: ({ requests }) =>
+      Promise.all(
+        requests.map((request) => catalog.answer(request).catch((thrown: unknown) => ({ error: toMendlogError(thrown).toShape() }))),
+      ),
+    fenceAll: ({ fences }) =>
+      Promise.all(
+        fences.map(({ partition, counter }) => store.fence(partition, counter, store.purgedTo(partition)).catch(() => false)),
+      ),
     partition: ({ partition }) => changes.details(partition),
     changePartition: (change) => changes.execute(change),
   };

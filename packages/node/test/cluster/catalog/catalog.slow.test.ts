@@ -140,10 +140,11 @@ describe('catalog: entries of an older build', () => {
       options: { replicationFactor: 1, retention: { maxRecords: 1 } },
       floor: 0,
     };
-    const { entries } = await cluster.ask(other, (call) =>
-      call.peer.mergeCatalog.mutate({ entries: [late] }),
+    const newerThan = [{ partition: P, version: VERSION_LOWEST }];
+    const { newer } = await cluster.ask(other, (call) =>
+      call.peer.mergeCatalog.mutate({ entries: [late], newerThan }),
     );
-    expect(entries).toEqual([late]);
+    expect(newer).toEqual([late]);
     await soon(
       'the entry to be outvoted',
       () => settled(cluster),

@@ -1,8 +1,9 @@
 // The descent of the catalog's digest tree, against a comparison of all entries.
-import { oracleKernel } from '@mendlog/engine/digest-oracle';
+
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CATALOG_LEVELS, CatalogDigests } from '../../src/cluster/catalog/catalog-digests.ts';
+import { oracleKernel } from '../support/oracle-kernel.ts';
 
 const KEY = new Uint8Array(32);
 

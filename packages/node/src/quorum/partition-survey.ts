@@ -73,7 +73,10 @@ export class PartitionSurvey {
   constructor(options: PartitionSurveyOptions) {
     this.#options = options;
     this.#fetchOutline = sharingOutlineCalls(options);
-    this.#listings = new SharedCalls({ itemsMax: LIMITS.rangesMax, untilDue: atIterationEnd(options.runtime) });
+    this.#listings = new SharedCalls({
+      itemsMax: LIMITS.rangesMax,
+      untilDue: atIterationEnd(options.runtime),
+    });
   }
 
   /**

@@ -454,35 +454,41 @@ export const MUTATIONS: readonly Mutation[] = [
     script: 'a catalog cleanup keeps a partition that its leader has missed',
     invariants: ['I11'],
   },
-  ...foundBy({ script: 'a node that has missed changes before a catalog cleanup gets them all', invariants: ['I11'] }, [
-    {
-      name: 'forgotten-before-spread',
-      breaks: 'a drop is forgotten before every node knows it',
-      change: { condition: 'false' },
-    },
-    {
-      name: 'forgotten-before-fetched',
-      breaks: 'a node takes old catalog entries for dropped before it has fetched them',
-      change: { statement: 'await this.#catalog.forget([], (forgottenTo ??= found.forgottenTo));' },
-    },
-    {
-      name: 'replaced-entry-forgotten',
-      breaks: 'a partition counts as dropped if a peer has another version of its entry',
-      change: { condition: 'lacking.has(hash)' },
-    },
-  ]),
-  ...foundBy({ script: 'a catalog cleanup waits for a proposal that may have been chosen', invariants: ['I11'] }, [
-    {
-      name: 'forgotten-while-undecided',
-      breaks: 'a catalog cleanup ignores undecided proposals',
-      change: { condition: 'false' },
-    },
-    {
-      name: 'replaced-proposal-settled',
-      breaks: 'a catalog proposal counts as decided once a later ballot has taken it over',
-      change: { find: 'getOrInsert', replace: 'set' },
-    },
-  ]),
+  ...foundBy(
+    { script: 'a node that has missed changes before a catalog cleanup gets them all', invariants: ['I11'] },
+    [
+      {
+        name: 'forgotten-before-spread',
+        breaks: 'a drop is forgotten before every node knows it',
+        change: { condition: 'false' },
+      },
+      {
+        name: 'forgotten-before-fetched',
+        breaks: 'a node takes old catalog entries for dropped before it has fetched them',
+        change: { statement: 'await this.#catalog.forget([], (forgottenTo ??= found.forgottenTo));' },
+      },
+      {
+        name: 'replaced-entry-forgotten',
+        breaks: 'a partition counts as dropped if a peer has another version of its entry',
+        change: { condition: 'lacking.has(hash)' },
+      },
+    ],
+  ),
+  ...foundBy(
+    { script: 'a catalog cleanup waits for a proposal that may have been chosen', invariants: ['I11'] },
+    [
+      {
+        name: 'forgotten-while-undecided',
+        breaks: 'a catalog cleanup ignores undecided proposals',
+        change: { condition: 'false' },
+      },
+      {
+        name: 'replaced-proposal-settled',
+        breaks: 'a catalog proposal counts as decided once a later ballot has taken it over',
+        change: { find: 'getOrInsert', replace: 'set' },
+      },
+    ],
+  ),
   {
     name: 'moved-off-its-records',
     breaks: 'a replica that holds records agrees to move their partition',

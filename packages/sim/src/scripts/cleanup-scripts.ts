@@ -70,7 +70,9 @@ async function createAndDrop(s: ScriptedCluster): Promise<void> {
 
 /** Waits until the drops are forgotten everywhere, and checks that all nodes have these partitions. */
 async function expectKept(s: ScriptedCluster, partitions: readonly string[]): Promise<void> {
-  await s.until('all have forgotten the drops', () => [...'abc'].every((id) => catalogOf(s, id).forgottenTo > 0));
+  await s.until('all have forgotten the drops', () =>
+    [...'abc'].every((id) => catalogOf(s, id).forgottenTo > 0),
+  );
   await s.sleep(2000);
   for (const id of 'abc')
     for (const partition of partitions)

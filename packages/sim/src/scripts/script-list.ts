@@ -2,11 +2,12 @@
  * Scripts stage, step by step, the situations that random runs seldom reach. The seed still varies their latencies, and
  * every seed must give a clean run.
  */
-import { CLEANUP_SCRIPTS } from './cleanup-scripts.ts';
+
 import type { World } from '../world/world.ts';
 import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.ts';
 import { APPEND_SCRIPTS } from './append-scripts.ts';
 import { CATALOG_SCRIPTS } from './catalog-scripts.ts';
+import { CLEANUP_SCRIPTS } from './cleanup-scripts.ts';
 import { CONSUMER_SCRIPTS } from './consumer-scripts.ts';
 import { HINT_SCRIPTS } from './hint-scripts.ts';
 import { HISTORY_SCRIPTS } from './history-scripts.ts';

@@ -35,8 +35,8 @@ import type { PartitionChange, PartitionDetails, PartitionTotals } from '../../p
 import type { PartitionSurvey } from '../../quorum/partition-survey.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { Catalog } from './catalog.ts';
-import type { SharedRequests } from './shared-requests.ts';
 import type { CatalogProposer, Decide } from './catalog-proposer.ts';
+import type { SharedRequests } from './shared-requests.ts';
 
 export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly catalog: Catalog;

@@ -63,7 +63,9 @@ export class SharedRequests {
     const connection = this.#peers.connectionTo(nodeId);
     const { peer } = connection.call;
     if (mayAbandon && this.#peers.isUpgraded(nodeId))
-      return await this.#fences.submit(connection, fence, (fences) => peer.fenceAll.mutate({ fences }, { mayAbandon }));
+      return await this.#fences.submit(connection, fence, (fences) =>
+        peer.fenceAll.mutate({ fences }, { mayAbandon }),
+      );
     const { purgedTo } = await peer.purgeDigest.query({ partition: fence.partition });
     return (await peer.fence.mutate({ ...fence, purgedTo }, { mayAbandon })).raised;
   }

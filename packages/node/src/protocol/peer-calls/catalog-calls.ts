@@ -8,7 +8,13 @@ import {
   type EpochBallots,
 } from '@mendlog/core/cluster';
 import { z } from 'zod';
-import { type CatalogDifferences, type CatalogOutcome, type CatalogResponse, SHARED_REQUESTS_MAX, COMPARED_ROWS_MAX } from '../catalog-messages.ts';
+import {
+  type CatalogDifferences,
+  type CatalogOutcome,
+  type CatalogResponse,
+  COMPARED_ROWS_MAX,
+  SHARED_REQUESTS_MAX,
+} from '../catalog-messages.ts';
 import type { PartitionDetails } from '../partition-details.ts';
 import { mutation, query } from '../peer-call.ts';
 import {
@@ -42,20 +48,20 @@ const CatalogEntryShape = z.object({
 /** The maximum number of replica lists in a proposal: the partition's current one and its future one. */
 const CATALOG_LISTS_MAX = 2;
 
-const CatalogRequestShape =     z.object({
-      /** Entries that are already committed. */
-      entries: z.array(CatalogEntryShape).max(LIMITS.batchRecordsMax).readonly(),
-      promise: z.object({ partition: PartitionId, version: VersionShape }).optional(),
-      accept: CatalogEntryShape.extend({
-        lists: z.array(z.array(NodeId).readonly()).max(CATALOG_LISTS_MAX).readonly().optional(),
-      }).optional(),
-      seal: Counter.optional(),
-      newerThan: z
-        .array(z.object({ partition: PartitionId, version: VersionShape }))
-        .max(LIMITS.batchRecordsMax)
-        .readonly()
-        .optional(),
-    });
+const CatalogRequestShape = z.object({
+  /** Entries that are already committed. */
+  entries: z.array(CatalogEntryShape).max(LIMITS.batchRecordsMax).readonly(),
+  promise: z.object({ partition: PartitionId, version: VersionShape }).optional(),
+  accept: CatalogEntryShape.extend({
+    lists: z.array(z.array(NodeId).readonly()).max(CATALOG_LISTS_MAX).readonly().optional(),
+  }).optional(),
+  seal: Counter.optional(),
+  newerThan: z
+    .array(z.object({ partition: PartitionId, version: VersionShape }))
+    .max(LIMITS.batchRecordsMax)
+    .readonly()
+    .optional(),
+});
 
 /** Far more entries than a bucket of a full catalog has. */
 const ROW_HASHES_MAX = 1024;
@@ -84,12 +90,15 @@ export const catalogCalls = {
    */
   ballots: query(PageOfNames).returns<CatalogBallots & { readonly epochs?: EpochBallots }>(),
   /** Merges committed catalog entries, and handles the Paxos request that comes with them (see CatalogRequest). */
-  mergeCatalog: mutation(
-CatalogRequestShape  ).returns<CatalogResponse>(),
+  mergeCatalog: mutation(CatalogRequestShape).returns<CatalogResponse>(),
   /** Handles several requests like `mergeCatalog`, each with its own outcome. */
-  changeCatalog: mutation(z.object({ requests: z.array(CatalogRequestShape).max(SHARED_REQUESTS_MAX) })).returns<CatalogOutcome[]>(),
+  changeCatalog: mutation(
+    z.object({ requests: z.array(CatalogRequestShape).max(SHARED_REQUESTS_MAX) }),
+  ).returns<CatalogOutcome[]>(),
   /** Raises the fences of partitions that are being dropped. Returns for each whether that succeeded. */
-  fenceAll: mutation(z.object({ fences: z.array(PartitionAndCounter).max(SHARED_REQUESTS_MAX) })).returns<boolean[]>(),
+  fenceAll: mutation(z.object({ fences: z.array(PartitionAndCounter).max(SHARED_REQUESTS_MAX) })).returns<
+    boolean[]
+  >(),
   partition: query(PartitionOnly, FORWARDED).returns<PartitionDetails>(),
   /** Executes a partition change on this node, whether or not it considers itself the partition's coordinator. */
   changePartition: mutation(

@@ -1,6 +1,5 @@
 /** The third stage of a replica's startup: the components that coordinate reads, writes and partition changes. */
 
-import { SharedRequests } from '../../cluster/catalog/shared-requests.ts';
 import { MendlogError } from '@mendlog/core';
 import { NOT_IN_SYNC } from '@mendlog/core/quorum';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
@@ -8,6 +7,7 @@ import { startCatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
 import { startCatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
 import { PartitionChanges } from '../../cluster/catalog/create-trim-drop-partitions.ts';
+import { SharedRequests } from '../../cluster/catalog/shared-requests.ts';
 import type { RecordService } from '../../protocol/record-service.ts';
 import { findLost } from '../../quorum/find-lost.ts';
 import { KeyReads } from '../../quorum/key-reads.ts';

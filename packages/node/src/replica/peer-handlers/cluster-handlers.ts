@@ -56,11 +56,15 @@ export function catalogHandlers({
     mergeCatalog: (request) => catalog.answer(request),
     changeCatalog: ({ requests }) =>
       Promise.all(
-        requests.map((request) => catalog.answer(request).catch((thrown: unknown) => ({ error: toMendlogError(thrown).toShape() }))),
+        requests.map((request) =>
+          catalog.answer(request).catch((thrown: unknown) => ({ error: toMendlogError(thrown).toShape() })),
+        ),
       ),
     fenceAll: ({ fences }) =>
       Promise.all(
-        fences.map(({ partition, counter }) => store.fence(partition, counter, store.purgedTo(partition)).catch(() => false)),
+        fences.map(({ partition, counter }) =>
+          store.fence(partition, counter, store.purgedTo(partition)).catch(() => false),
+        ),
       ),
     partition: ({ partition }) => changes.details(partition),
     changePartition: (change) => changes.execute(change),

@@ -2,10 +2,10 @@
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { afterEach, expect, test, vi } from 'vitest';
+import { BlockStore } from '../../../../storage/src/engine/block-store.ts';
 import { Catalog } from '../../../src/cluster/catalog/catalog.ts';
 import { Peers } from '../../../src/peers/peer-heartbeats.ts';
 import { createNode } from '../../../src/process/create-node.ts';
-import { BlockStore } from '../../../../storage/src/engine/block-store.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -26,7 +26,7 @@ export const CLEANUP_SCRIPTS: Scripts = {
 
   async 'a node that has missed changes before a catalog cleanup gets them all'(world) {
     const s = await ScriptedCluster.start(world);
-    const { changes, catalog } = s.node('a').replica;
+    const { changes } = s.node('a').replica;
     for (const name of [PARTITION, 'dropped']) await changes.create(name, {});
     const behind = catalogOf(s, 'c');
     const isFromC = ({ rows }: Comparison) => `${rows[0]?.hashes}` === `${behind.describe(0).row.hashes}`;
@@ -38,7 +38,7 @@ export const CLEANUP_SCRIPTS: Scripts = {
     end();
     await createAndDrop(s);
     required(!behind.exists('created'), 'c has caught up too early');
-    await s.until('a has forgotten the drops', () => catalog.forgottenTo > 0);
+    await untilForgotten(s, 'ab');
     s.expect('I11', !behind.exists('dropped'), 'c still has a partition whose drop is forgotten');
     endSync();
     await expectKept(s, [PARTITION, 'created']);
@@ -68,11 +68,13 @@ async function createAndDrop(s: ScriptedCluster): Promise<void> {
   await Promise.all(NAMES.map((name) => changes.create(name, {}).then(() => changes.drop(name))));
 }
 
+function untilForgotten(s: ScriptedCluster, ids: string): Promise<void> {
+  return s.until(`[${ids}] forget the drops`, () => [...ids].every((id) => catalogOf(s, id).forgottenTo > 0));
+}
+
 /** Waits until the drops are forgotten everywhere, and checks that all nodes have these partitions. */
 async function expectKept(s: ScriptedCluster, partitions: readonly string[]): Promise<void> {
-  await s.until('all have forgotten the drops', () =>
-    [...'abc'].every((id) => catalogOf(s, id).forgottenTo > 0),
-  );
+  await untilForgotten(s, 'abc');
   await s.sleep(2000);
   for (const id of 'abc')
     for (const partition of partitions)

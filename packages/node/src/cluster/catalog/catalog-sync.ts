@@ -112,13 +112,12 @@ export class CatalogSync {
         forgottenTo ??= found.forgottenTo;
         if (found.entries.length > 0) await this.#catalog.merge(found.entries);
         due.push(...found.differing);
-        const [lacking, present] = [
-          new Set(found.lacking),
-          new Set(found.entries.map((one) => one.partition)),
-        ];
-        // @mutation replaced-entry-forgotten
-        for (const [hash, partition] of described.flatMap(({ listed }) => [...listed]))
+        const lacking = new Set(found.lacking);
+        const present = new Set(found.entries.map(({ partition }) => partition));
+        for (const [hash, partition] of described.flatMap(({ listed }) => [...listed])) {
+          // @mutation replaced-entry-forgotten
           if (lacking.has(hash) && !present.has(partition)) partitions.push(partition);
+        }
       }
     return { partitions, forgottenTo: forgottenTo ?? 0 };
   }

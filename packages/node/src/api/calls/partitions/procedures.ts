@@ -91,6 +91,7 @@ export const partitions = {
   get: query({
     at: 'GET /api/partitions/:partitionId',
     summary: 'Get a partition and its options',
+    takesSlot: false,
     needs: 'token',
     route: 'partition',
     scope: 'partition',

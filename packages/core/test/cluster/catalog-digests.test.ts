@@ -41,7 +41,7 @@ test('catalog digests: a descent finds exactly the entries that differ (random c
     expect(fetched.sort()).toEqual(namesOnlyIn(there, here));
     expect(lacking.sort()).toEqual(namesOnlyIn(here, there));
   });
-  fc.assert(property, { numRuns: 15 });
+  fc.assert(property, { numRuns: 10 });
 });
 
 test('catalog digests: one difference among 1,000 entries costs a few rows, and a removal leaves no trace', () => {

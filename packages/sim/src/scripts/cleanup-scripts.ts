@@ -31,13 +31,14 @@ export const CLEANUP_SCRIPTS: Scripts = {
     const behind = catalogOf(s, 'c');
     const isFromC = ({ rows }: Comparison) => `${rows[0]?.hashes}` === `${behind.describe(0).row.hashes}`;
     const end = s.refuse('c', 'peer.mergeCatalog');
-    const endSync = s.refuseIf('ab', ['peer.compareCatalog'], isFromC);
+    s.refuse('ab', 'peer.compareCatalog');
     await changes.configure(PARTITION, { consistency: 'ALL' });
     await changes.create('created', {});
     await changes.drop('dropped');
     end();
     await createAndDrop(s);
     required(!behind.exists('created'), 'c has caught up too early');
+    const endSync = s.refuseIf('ab', ['peer.compareCatalog'], isFromC);
     await untilForgotten(s, 'ab');
     s.expect('I11', !behind.exists('dropped'), 'c still has a partition whose drop is forgotten');
     endSync();

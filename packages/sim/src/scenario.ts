@@ -1,5 +1,6 @@
 /** Scenarios: the cluster, the clients and the possible faults of a run, all chosen from its seed before it starts. */
 import { type DigestLayout, type LIMITS, preferenceList } from '@mendlog/core';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import type { HintPolicy } from '@mendlog/core/repair';
 import type { NodeOptions } from '@mendlog/node';
 import { type Degradation, degradationOf, loadOf } from './degraded/degradation.ts';
@@ -413,19 +414,7 @@ export const SCENARIOS = {
     };
   },
 
-  idempotency(random): Scenario {
-    const base = random.chance(0.15)
-      ? SCENARIOS.members(random)
-      : withoutEpilogue(random, random.of([HEALINGS[0], HEALINGS[2]]), 'keyed-1');
-    return {
-      ...base,
-      simulation: 'idempotency',
-      node: { ...base.node, access: 'open', readRepair: random.of(['blocking', 'off'] as const) },
-      limits: {},
-      partitions: ['keyed-1'],
-      areHintsSafe: false,
-    };
-  },
+  idempotency: (random): Scenario => keyedScenario(random, IDEMPOTENCY_PARTITION),
 
   /**
    * A short run without faults, followed by the return of a replaced store. Random faults seldom hit one node in the
@@ -478,7 +467,7 @@ export const SCENARIOS = {
   },
 
   erasure(random): Scenario {
-    const base: Scenario = { ...SCENARIOS.idempotency(random), simulation: 'erasure' };
+    const base: Scenario = { ...keyedScenario(random, 'keyed-1'), simulation: 'erasure' };
     return random.chance(0.4) ? onBlockStores(base, random) : base;
   },
 
@@ -540,6 +529,21 @@ export function scenarioOf(simulation: Simulation, seed: number): Scenario {
 
 function withoutEpilogue(...settings: Parameters<typeof recordsScenario>): Scenario {
   return { ...recordsScenario(...settings), epilogue: 'no epilogue' };
+}
+
+/** In a split run, two nodes coordinate `shared`. */
+function keyedScenario(random: Random, shared: string): Scenario {
+  const base = random.chance(0.15)
+    ? SCENARIOS.members(random)
+    : withoutEpilogue(random, random.of([HEALINGS[0], HEALINGS[2]]), shared);
+  return {
+    ...base,
+    simulation: 'idempotency',
+    node: { ...base.node, access: 'open', readRepair: random.of(['blocking', 'off'] as const) },
+    limits: {},
+    partitions: ['keyed-1'],
+    areHintsSafe: false,
+  };
 }
 
 function recordsScenario(

@@ -1,6 +1,7 @@
 /** The requests for appends with idempotency keys. Each has the appends of one partition, and small ones share a call. */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
+import { routeOfKeyedAppends } from '@mendlog/core/extensions';
 import { atIterationEnd, type Batch, type Results, SharedCalls } from '@mendlog/transport/shared-calls';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { WriteHow } from './write-run.ts';
@@ -57,7 +58,7 @@ export class KeyedRequests {
     if (this.#inFlight < IN_FLIGHT_MAX) this.#inFlight += cost;
     else await new Promise<void>((start) => this.#waiting.push({ cost, start }));
     try {
-      return await this.#pool.request(partition, sendTo, mayWorkElsewhere);
+      return await this.#pool.request(routeOfKeyedAppends(partition), sendTo, mayWorkElsewhere);
     } finally {
       this.#inFlight -= cost;
       while (this.#inFlight < IN_FLIGHT_MAX) {

@@ -2,11 +2,20 @@
 import { MendlogError } from '../errors/mendlog-error.ts';
 import type { Retention } from '../ports/stored/catalog.ts';
 import type { WriteOutcome } from '../quorum/writes/write-request.ts';
+import { isSerialPartition } from '../record/partition-name.ts';
 import { formatVersion } from '../record/versions-and-ids.ts';
 
 export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
 /** The default of the setting `retention.idempotencyKeysMs`. */
 export const IDEMPOTENCY_RETENTION = { maxAgeMs: 24 * 3600 * 1000 } satisfies Retention;
+
+/**
+ * Returns the partition whose coordinator executes a partition's appends with a key. Most steps of such an append are in the
+ * partition of keys, and its coordinator can take each of them for all partitions at once.
+ */
+export function routeOfKeyedAppends(partition: string): string {
+  return isSerialPartition(partition) ? partition : IDEMPOTENCY_PARTITION;
+}
 
 export const IDEMPOTENCY_KEY_LENGTH_MAX = 255;
 

@@ -84,6 +84,7 @@ export {
   idempotencyConflict,
   isIdempotencyKey,
   type KeyBatch,
+  routeOfKeyedAppends,
   type SendingKey,
   type StoredKey,
   sendingKeyOf,

@@ -1,4 +1,4 @@
-/** Scripts of appends with an idempotency key whose first attempt has an unknown outcome. */
+/** Scripts of appends with an idempotency key whose first attempt has an unknown outcome. c executes them, or else a. */
 import { decodePacked, formatVersion, MendlogError } from '@mendlog/core';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { differenceOf, finalReadOf } from '../invariants/final-state.ts';
@@ -14,6 +14,8 @@ import {
 import { STORES } from './serial-steps.ts';
 
 const KEYED = { idempotencyKey: 'key' };
+/** Its preference list is c, a, b, as is that of the partition of keys. */
+const BESIDE_KEYS = 'strict-8';
 
 export const IDEMPOTENCY_SCRIPTS: Scripts = {
   async 'a late first attempt with an idempotency key does not replace the acknowledged record'(world) {
@@ -49,7 +51,7 @@ export const IDEMPOTENCY_SCRIPTS: Scripts = {
   async 'an append is acknowledged only once its idempotency key has the result'(world) {
     const s = await ScriptedCluster.start(world, 'abc', { node: NO_HEALING });
     const endFaults = s.intercept(
-      'bc',
+      'ab',
       ['peer.write', 'peer.store', 'peer.propose'],
       async (serve, { packed }: Batch) => {
         if (asBuffer(packed).includes('"step":"stored"'))
@@ -61,10 +63,10 @@ export const IDEMPOTENCY_SCRIPTS: Scripts = {
       },
     );
     const leaving = new AbortController();
-    const first = s.client('a').partition.append('keyed', { ...KEYED, signal: leaving.signal });
+    const first = s.client('c').partition.append('keyed', { ...KEYED, signal: leaving.signal });
     const acknowledged = await Promise.race([first.catch(() => {}), s.sleep(1500)]);
     leaving.abort();
-    await s.stop('a', 'crash', 0);
+    await s.stop('c', 'crash', 0);
     endFaults();
     required(s.machine('b').disk.flushed.head(PARTITION) > 0, 'no attempt was stored');
     const { version } = await s.client('b').partition.append('keyed', KEYED);
@@ -76,37 +78,41 @@ export const IDEMPOTENCY_SCRIPTS: Scripts = {
   },
 
   async "an idempotency key gets no ballot of its own while another node's batch has it"(world) {
-    const { atA, end } = await startHeldBatch(world);
-    await end(await atA.append('keyed', { ...KEYED, consistency: 'ALL' }));
+    const { atC, end } = await startHeldBatch(world);
+    await end(await atC.append('keyed', { ...KEYED, consistency: 'ALL' }));
   },
 
   async 'a batch of idempotency keys is not acknowledged after another node has repeated its append'(world) {
-    const { s, atA, end } = await startHeldBatch(world);
-    // The first retry only completes the record. The second replaces it.
-    const endRefusal = s.refuseIf('bc', ['peer.write', ...STORES], ({ packed }: Batch) =>
-      asBuffer(packed).includes('"attempt":1,"written"'),
+    const { s, atC, end } = await startHeldBatch(world);
+    // The first retry would only complete the record. The second replaces it.
+    const endRefusal = s.refuseIf('ab', STORES, ({ packed }: Batch) =>
+      asBuffer(packed).includes('"attempt":1}'),
     );
-    const repeated = await atA.append('keyed', KEYED);
+    const repeated = await atC.append('keyed', KEYED);
     endRefusal();
     await end(repeated);
   },
 };
 
-/** Has b, which cannot connect to a, take the partition's ballot from a. Its batch then waits for a replica's response. */
+/** Has a, which cannot connect to c, take the partition's ballot from c. Its batch then waits for a replica's response. */
 async function startHeldBatch(world: World) {
-  const s = await ScriptedCluster.start(world, 'abc', { node: NO_HEALING, blocked: [['b', 'a']] });
-  const endCut = s.cluster.network.refuse(['b=>a']);
-  const [atA, atB] = [s.client('a').partition, s.client('b').partition];
+  const s = await ScriptedCluster.start(world, 'abc', {
+    node: NO_HEALING,
+    blocked: [['a', 'c']],
+    partitions: [BESIDE_KEYS],
+  });
+  const endCut = s.cluster.network.refuse(['a=>c']);
+  const [atC, atA] = [s.client('c', BESIDE_KEYS).partition, s.client('a', BESIDE_KEYS).partition];
   await s.sleep(4000);
-  await atA.append('first', { idempotencyKey: 'first' });
+  await atC.append('first', { idempotencyKey: 'first' });
   const held: HeldCalls = s.holdIf(
-    'c',
+    'b',
     'responses',
     STORES,
     (input) => held.count === 0 && isOfLog((input as Batch).packed),
   );
-  const batched = atB.append('keyed', KEYED);
-  await s.until('c has the record of the batch', () => held.count > 0);
+  const batched = atA.append('keyed', KEYED);
+  await s.until('b has the record of the batch', () => held.count > 0);
   const end = async (repeated: { readonly version: string }): Promise<void> => {
     held.release();
     const { version } = await batched;
@@ -117,7 +123,7 @@ async function startHeldBatch(world: World) {
       `the key has the versions ${version} and ${repeated.version}`,
     );
   };
-  return { s, atA, end };
+  return { s, atC, end };
 }
 
 interface Batch {
@@ -126,5 +132,5 @@ interface Batch {
 
 /** Whether a batch is for the log, as opposed to the register of the idempotency key. */
 function isOfLog(packed: Uint8Array): boolean {
-  return decodePacked(packed).some(({ partition }) => partition === PARTITION);
+  return decodePacked(packed).some(({ partition }) => partition === PARTITION || partition === BESIDE_KEYS);
 }

@@ -6,6 +6,7 @@
  *   batch      find the unused keys --> set them as the register's state --> append --> put the results --> confirm
  *
  * These states sort after those of a key's own ballots (append-once-per-key.ts), which therefore start from them.
+ * The steps of all partitions share their requests and commits (shared-rounds.ts).
  *
  * Invariant: a record is sent only after its key is in a confirmed batch, and a key's own ballot is used only if the
  * partition's was confirmed after it began. So either a batch's lookup finds the key's ballot, or that ballot finds the
@@ -27,7 +28,6 @@ import {
 import {
   BATCH_PREFIX,
   type BatchedKey,
-  IDEMPOTENCY_PARTITION,
   type IdempotencyState,
   type KeyBatch,
   type StoredKey,
@@ -38,20 +38,17 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
-import {
-  type Ballot,
-  isReplaced,
-  KeyRegister,
-  type RegisterStore,
-} from '../../quorum/compare-and-set-register.ts';
+import { type Ballot, isReplaced, KeyRegister } from '../../quorum/compare-and-set-register.ts';
 import type { GroupWriter } from '../../quorum/group-writer.ts';
-import { coalescingRequests } from '../../quorum/request-coalescer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { RegisterNames } from './key-names.ts';
+import type { KeyRegisters } from './register-store.ts';
+import type { SharedRounds } from './shared-rounds.ts';
 
-interface FirstUsesParts extends Uses<'runtime' | 'survey'> {
+interface FirstUsesParts extends Uses<'runtime'> {
   readonly writer: Pick<GroupWriter, 'write'>;
-  readonly registers: RegisterStore;
+  readonly registers: KeyRegisters;
+  readonly rounds: SharedRounds;
 }
 
 export interface FirstUse extends RegisterNames {
@@ -81,14 +78,13 @@ interface HeldBallot {
 }
 
 const BATCH_BYTES_MAX = 4 * LIMITS.batchBytesTarget;
-const BALLOTS_MAX = 10_000;
+const BALLOTS_MAX = 30_000;
 const QUEUE_BOUNDS = {
   itemsMax: LIMITS.writeQueueGroupsMax,
   bytesMax: LIMITS.writeQueueBytesMax,
   waitMsMax: Number.POSITIVE_INFINITY,
   refusal: tooMany('appends with an idempotency key'),
 };
-const KEYS = { partition: IDEMPOTENCY_PARTITION, level: 'QUORUM' } as const;
 const WRITE = { level: 'QUORUM', caller: LOCAL_CALLER, isRetried: true } as const;
 
 export class FirstUses {
@@ -96,17 +92,9 @@ export class FirstUses {
   /** The waiting appends of the partitions that have a batch in flight. */
   readonly #queues = new Map<string, BoundedQueue<Queued>>();
   readonly #ballots = lruCache<string, HeldBallot>(BALLOTS_MAX);
-  readonly #mayExist: (name: string) => Promise<boolean>;
 
   constructor(parts: FirstUsesParts) {
     this.#parts = parts;
-    const lookUp = coalescingRequests<'QUORUM', string, boolean>({
-      runtime: parts.runtime,
-      bytesOf: (name) => name.length,
-      // A name is a prefix of its register's ballot and states, and of nothing else.
-      execute: ({ partition }, names) => parts.survey.mayHavePrefixes(partition, names),
-    });
-    this.#mayExist = (name) => lookUp(KEYS, name, LOCAL_CALLER);
   }
 
   /** The partition's ballot, if this node holds it. */
@@ -116,7 +104,8 @@ export class FirstUses {
 
   /** The name of a key's register, or undefined if the key is certainly unused. */
   async usedName({ name, names }: RegisterNames): Promise<string | undefined> {
-    const mayExist = await Promise.all(names.map(this.#mayExist));
+    // A name is a prefix of its register's ballot and states, and of nothing else.
+    const mayExist = await Promise.all(names.map(this.#parts.registers.mayHave));
     const candidates = names.filter((_, i) => mayExist[i]);
     if (candidates.every((one) => one === name)) return candidates[0];
     for (const one of candidates) if ((await this.#parts.registers.first(one)) !== undefined) return one;
@@ -212,7 +201,9 @@ export class FirstUses {
     if (unfinished.length > 0) {
       // A later takeover's state sorts first, because this one may have found a batch that was never confirmed.
       const suffix = `/t${ballot.key.slice(name.length + 1)}`;
-      await this.#put(unfinished.map((key) => stateDraft(key[0] + suffix, sendingKeyOf(partition, key))));
+      await registers.putAll(
+        unfinished.map((key) => stateDraft(key[0] + suffix, sendingKeyOf(partition, key))),
+      );
       // Each further takeover would otherwise put these states again, and the keys would not expire.
       await ballot.set(null);
     }
@@ -220,7 +211,7 @@ export class FirstUses {
   }
 
   async #run(partition: string, ballot: BatchBallot, batch: readonly Queued[]): Promise<void> {
-    const { runtime, writer } = this.#parts;
+    const { runtime, writer, registers, rounds } = this.#parts;
     const unused = await Promise.all(
       batch.map(async ({ uses, lookedUpIn }) => {
         // A lookup counts only if it began after the takeover.
@@ -240,7 +231,8 @@ export class FirstUses {
     });
     // @mutation batch-not-registered
     await ballot.set({ of: partition, keys });
-    const group = await writer.write(drafts, { ...WRITE, partition }).catch(async (thrown: unknown) => {
+    const appending = rounds.join('write', () => writer.write(drafts, { ...WRITE, partition }));
+    const group = await appending.catch(async (thrown: unknown) => {
       if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(null)]);
       throw thrown;
     });
@@ -252,7 +244,7 @@ export class FirstUses {
         written: results[i] as WrittenGroup,
       }),
     );
-    await this.#put(states).catch(unconfirmed);
+    await registers.putAll(states).catch(unconfirmed);
     const parts = batch.map(({ resolve }, i) => {
       const uses = unused[i] ?? [];
       return { uses, written: results.splice(0, uses.length), resolve };
@@ -269,10 +261,6 @@ export class FirstUses {
       unconfirmed(thrown);
     });
     for (const { written, resolve } of parts) resolve(written);
-  }
-
-  #put(drafts: readonly Draft[]): Promise<unknown> {
-    return this.#parts.writer.write(drafts, { ...WRITE, ...KEYS });
   }
 }
 

@@ -41,6 +41,11 @@ export class KeyNames {
     });
   }
 
+  /** Whether a member runs the previous release. */
+  get isUpgrading(): boolean {
+    return this.#olderPeers.values().some((nodeId) => this.#parts.peers.nodeIds.includes(nodeId));
+  }
+
   /**
    * Fetches a token that has not reached this node yet. Returns undefined, the usual case, if `of()` can be called at
    * once. Rejects with UNAVAILABLE.
@@ -61,10 +66,7 @@ export class KeyNames {
   of(key: Key): RegisterNames {
     const names = this.#scopesOf(key.token).map((token) => this.byToken({ ...key, token }));
     const [byId, byPrincipal = byId] = names as [string, ...string[]];
-    const isUpgrading = this.#olderPeers
-      .values()
-      .some((nodeId) => this.#parts.peers.nodeIds.includes(nodeId));
-    return { name: isUpgrading ? byId : byPrincipal, names };
+    return { name: this.isUpgrading ? byId : byPrincipal, names };
   }
 
   /** The name in exactly this scope, for a key that no other token uses. */

@@ -1,6 +1,7 @@
-/** Sends an append with an idempotency key to its partition's coordinator, where calls with one key queue up. */
+/** Sends an append with an idempotency key to the node that executes it, where calls with one key queue up. */
 
 import { isDraining, type MendlogError } from '@mendlog/core';
+import { routeOfKeyedAppends } from '@mendlog/core/extensions';
 import { sendWithRetries } from '@mendlog/core/quorum';
 import { coordinatorOf } from '../../peers/coordinator-of-partition.ts';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
@@ -9,10 +10,12 @@ import { isTransient, retriesFor, SENDS_MAX } from '../../quorum/group-writer.ts
 import { missesLiveReplicas } from '../../quorum/reroute-when-draining.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { KeyedAppends } from './append-once-per-key.ts';
+import type { KeyNames } from './key-names.ts';
 import type { IdempotencyPeers } from './peer-calls.ts';
 
 interface KeyedRoutes extends Uses<'runtime' | 'placement'> {
   readonly peers: IdempotencyPeers;
+  readonly keyNames: Pick<KeyNames, 'isUpgrading'>;
   readonly execute: KeyedAppends['execute'];
 }
 
@@ -40,8 +43,10 @@ async function sendOnce(
   append: KeyedAppend,
   caller: RequestCaller,
 ): Promise<KeyedResult> {
-  const { peers, execute } = routes;
-  const nodeId = coordinatorOf(routes, append.partition);
+  const { peers, execute, keyNames } = routes;
+  const { partition } = append;
+  // Two nodes that execute the appends of one partition would keep ending each other's ballots.
+  const nodeId = coordinatorOf(routes, keyNames.isUpgrading ? partition : routeOfKeyedAppends(partition));
   if (nodeId !== peers.self) {
     try {
       return await peers.connectionTo(nodeId).call.peer.appendOnce.mutate(append, forwardedFor(caller));

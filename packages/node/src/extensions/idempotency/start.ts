@@ -15,6 +15,7 @@ import type { idempotencyCalls } from './peer-calls.ts';
 import { RecordedDrops } from './recorded-drops.ts';
 import { registerStores } from './register-store.ts';
 import { routeKeyedAppend } from './route-keyed-append.ts';
+import { SharedRounds } from './shared-rounds.ts';
 
 /** Executes an append in place of this extension, or returns undefined to leave it to this one. */
 type Diversion = (append: KeyedAppend, caller: RequestCaller) => Promise<KeyedResult> | undefined;
@@ -31,10 +32,11 @@ export interface Idempotency {
 export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idempotency {
   const { runtime, records } = host;
   const writer = new GroupWriter(runtime, records);
-  const registersIn = registerStores({ ...host, writer });
+  const rounds = new SharedRounds(runtime);
+  const registersIn = registerStores({ ...host, writer, rounds });
   const registers = registersIn(IDEMPOTENCY_PARTITION);
   const drops = new RecordedDrops({ ...host, writer, registers });
-  const firstUses = new FirstUses({ ...host, writer, registers });
+  const firstUses = new FirstUses({ ...host, writer, registers, rounds });
   const keyNames = new KeyNames(host);
   const keyedAppends = new KeyedAppends({ ...host, firstUses, keyNames, writer, registers, drops });
   let diverted: Diversion | undefined;
@@ -44,7 +46,7 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
     isSerialPartition(request.partition)
       ? executeAtOnce(request, (append) => executeHere(append, caller))
       : executeHere(request, caller);
-  const routes = { ...host, execute };
+  const routes = { ...host, execute, keyNames };
   host.hooks.serveKeyedAppends((append, caller = LOCAL_CALLER) => routeKeyedAppend(routes, append, caller));
   host.hooks.beforeForgettingDrops((partitions) => drops.keep(partitions));
   return {

@@ -1,6 +1,7 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 
 import { decodeItems } from '@mendlog/core';
+import { routeOfKeyedAppends } from '@mendlog/core/extensions';
 import { unlessUnknownCall } from '@mendlog/transport/previous-release';
 import type { Nodes } from '../../api/calls/cluster-nodes.ts';
 import { packConditionalWrites } from '../../protocol/conditional-writes.ts';
@@ -31,7 +32,7 @@ export function gatewayRecords(nodes: Nodes, tails: Tails): RecordService {
 
     // An append with an idempotency key is safe to repeat, so it is forwarded and retried like a read.
     appendOnce: (append, caller = LOCAL_CALLER) =>
-      nodes.forwardRead(append.partition, ({ batches }) =>
+      nodes.forwardRead(routeOfKeyedAppends(append.partition), ({ batches }) =>
         batches.appendOnce.mutate(append, forwardedFor(caller)),
       ),
 

@@ -219,6 +219,20 @@ test('idempotency keys: unused ones share the puts of their register, and a repe
   expect(await puts()).toBe(afterFirst);
 });
 
+test('idempotency keys: new partitions share the writes of their ballots, batches and results (partitions=100)', async () => {
+  const writes = vi.spyOn(GroupWriter.prototype, 'write');
+  onTestFinished(() => writes.mockRestore());
+  const client = cluster.client('n2');
+  const results = await Promise.all(
+    Array.from({ length: 100 }, (_, n) => client.partition(`new-${n}`).append(n, once)),
+  );
+  expect(results).toMatchObject(new Array(100).fill({ id: 1, isRepeat: false }));
+  // One node has executed them all. It needs three writes, unless a slow round has let some go ahead.
+  expect(new Set(writes.mock.contexts).size).toBe(1);
+  const ofKeys = writes.mock.calls.filter(([, { partition }]) => partition === IDEMPOTENCY_PARTITION);
+  expect(ofKeys.length).toBeLessThan(20);
+});
+
 test("idempotency keys: a first use is no repeat, although the partition's ballot expires during its batch", async () => {
   await using own = await BareCluster.start(1);
   const client = own.client('n1');

@@ -21,6 +21,7 @@ const SUMMARIES = {
   'event-loop': "the share of an application's event loop that an embedded node takes",
   partitions: 'how the cost of each job grows from 10,000 to 100,000 partitions (needs Linux)',
   readers: 'tails and patterns: catching up, delay and CPU',
+  streams: 'many small streams and their projection, beside NATS JetStream (needs Go)',
   takeover: 'how soon a standby consumer takes over',
   viewers: 'the idle CPU time, memory and fan-out of 10,000 viewers (needs Linux)',
   logs: 'log ingest, disk space and queries beside VictoriaLogs (needs Go) or another checkout',

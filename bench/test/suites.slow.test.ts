@@ -63,6 +63,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   floor: ['get with read repair, p99', 'append, p50', 'appends/s, 256 random bytes, 1,024 in flight'],
   partitions: ['idle', 'refill a wiped node', 'heal five partitions', 'back up again'],
   readers: ['a tail catches up'],
+  streams: ['Mendlog'],
   takeover: ['none'],
   viewers: ['page'],
   failover: ['killed', 'frozen', 'hung-disk | left out'],

@@ -102,8 +102,11 @@ async function clientsOf(addresses: readonly string[]): Promise<ReturnType<JetSt
   return addresses.map((address) => roundRobin(clients, leaders.indexOf(address)));
 }
 
-/** Starts three servers, and resolves to their addresses. */
-export async function startNats({ folder, processes }: Site): Promise<string[]> {
+/** Starts three servers, and resolves to their addresses. By default, they flush every write. */
+export async function startNats(
+  { folder, processes }: Site,
+  settings: object = { sync_interval: 'always' },
+): Promise<string[]> {
   const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
   const [listens, routes] = [addresses.slice(0, 3), addresses.slice(3)];
   for (const [i, listen] of listens.entries()) {
@@ -111,7 +114,7 @@ export async function startNats({ folder, processes }: Site): Promise<string[]> 
     const config = {
       server_name: String(i),
       listen,
-      jetstream: { store_dir: join(folder, String(i)), sync_interval: 'always' },
+      jetstream: { store_dir: join(folder, String(i)), ...settings },
       cluster: { name: 'bench', listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
     };
     writeFileSync(file, JSON.stringify(config, undefined, 2));
@@ -127,14 +130,14 @@ export function connectTo(address: string): Promise<Connection> {
 }
 
 /** Creates the stream if it is missing, and resolves to the number of its leader. */
-export async function addStream(connection: Connection, name: string): Promise<number> {
+export async function addStream(connection: Connection, name: string, config?: object): Promise<number> {
   const streams = await streamsOf(connection);
-  await streams.add({ name, subjects: [name], storage: 'file', num_replicas: 3 });
+  await streams.add({ name, subjects: [name], storage: 'file', num_replicas: 3, ...config });
   return await leaderOf(connection, name);
 }
 
 /** Creates the bucket if it is missing, and resolves to the number of its leader. */
-async function addBucket(connection: Connection, name: string): Promise<number> {
+export async function addBucket(connection: Connection, name: string): Promise<number> {
   const client = fromNpm<JetStream>('@nats-io/jetstream').jetstream(connection, { timeout: 1000 });
   await new (fromNpm<KeyValue>('@nats-io/kv').Kvm)(client).create(name, {
     storage: 'file',

@@ -1,12 +1,12 @@
 /** Lists the partitions that match patterns, without reading past the others. */
 
-import { isInNameRange, type Store } from '@mendlog/core';
+import type { NameRange, Store } from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 
 interface KnownPartitions {
   readonly store: Pick<Store, 'summaries'>;
-  readonly catalog: { existing(): CatalogEntry[] };
+  readonly catalog: { entries(range: NameRange): IteratorObject<CatalogEntry> };
 }
 
 /** The first names, in order, of the matching partitions that were created or have records here, without internal ones. */
@@ -19,11 +19,7 @@ export function knownNames(
   }: { readonly patterns: readonly string[]; readonly after?: string; readonly limit: number },
 ): string[] {
   const sources: ((prefix: string) => Iterable<{ readonly partition: string }>)[] = [
-    (prefix) =>
-      catalog
-        .existing()
-        .filter(({ partition }) => isInNameRange(partition, { prefix, after }))
-        .sort((a, b) => (a.partition < b.partition ? -1 : 1)),
+    (prefix) => catalog.entries({ prefix, after }).filter(({ exists }) => exists),
     (prefix) => store.summaries({ prefix, after, hasRecords: true }),
   ];
   const names = sources.flatMap((withPrefix) =>

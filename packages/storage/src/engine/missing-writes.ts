@@ -19,8 +19,8 @@ export type MissingWrites = Pick<LossEntry, 'cause' | 'partitions' | 'fromMs' | 
 export function missingWrites(state: StoreState, gap: JournalGap, hasPeers: boolean): MissingWrites {
   const [heads, nextIds] = [new Map<string, number>(), new Map<string, number>()];
   let [fromMs, toMs] = [0, 0];
-  for (const [name, { row, blocks }] of state.partitions) {
-    heads.set(name, row.head);
+  for (const { row, blocks } of state.partitions.values()) {
+    heads.set(row.name, row.head);
     for (const id of blocks.keys(row.lastPosition, 1, -1))
       fromMs = Math.max(fromMs, blocks.get(id)?.written?.toMs ?? 0);
   }

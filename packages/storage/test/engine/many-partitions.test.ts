@@ -1,5 +1,5 @@
 // What keeps many partitions cheap: unloading, and the indexes of names and sizes.
-import { putKey } from '@mendlog/core';
+import { appendKey, putKey } from '@mendlog/core';
 import { frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { TestStore } from '@mendlog/test-support/test-store';
@@ -65,6 +65,35 @@ test('summaries: a dropped partition is not among those with records, until it i
   expect([...store.usage.extents('b')]).toEqual([]);
   await store.apply([groupOf('d', [frame(1)]), groupOf('b', [frame(2)])], []);
   expect([held(), store.totals()]).toMatchObject([['b', 'c', 'd', 'e'], { partitions: 5, records: 5 }]);
+});
+
+test('packing: a dropped partition keeps only its row, which still rejects its records and remembers its keys', async () => {
+  await using opened = await storeOfFive();
+  const key = appendKey(new Uint8Array(16).fill(7));
+  const old = [
+    frameOf(1, 'the value of b', { key: 'k' }),
+    frameOf(2, 'appended', { append: { id: key.subarray(1), attempt: 0 } }),
+  ];
+  await opened.store.apply([groupOf('b', old)], []);
+  await opened.store.trim('b', 2);
+  await opened.store.cleaned();
+  const known = () => [opened.store.summary('b'), opened.store.keyStates('b', [key])];
+  const before = known();
+  const isPacked = () => !Reflect.get(opened.store, 'state').partitionsById.has(partitionOf(opened, 'b').id);
+  expect(isPacked()).toBe(false);
+  for (const settle of [() => opened.store.checkpoint(), () => opened.reopen()]) {
+    await settle();
+    expect([isPacked(), ...known()]).toEqual([true, ...before]);
+    expect(opened.store.summaries().toArray()).toHaveLength(5);
+    for (const source of ['write', 'repair'] as const)
+      expect(await opened.store.apply([groupOf('b', old)], [], source)).toMatchObject({ added: 0 });
+  }
+  await opened.store.checkpoint();
+  const third = frameOf(3, 'again', { key: 'k' });
+  await opened.store.apply([groupOf('b', [third])], []);
+  expect(get(opened, 'b')).toEqual([third]);
+  await opened.reopen();
+  expect([get(opened, 'b'), opened.store.trimmedTo('b')]).toEqual([[third], 2]);
 });
 
 test('largest: equals the top of a sorted copy, and seldom reads all items', () => {

@@ -140,6 +140,11 @@ export class CatalogState {
     return this.#slots.get(partition)?.exists ?? false;
   }
 
+  /** The entries of the partitions that were created, and not dropped since, in any order. */
+  existing(): CatalogEntry[] {
+    return [...this.#slots.values()].filter(({ exists }) => exists).map(entryOf);
+  }
+
   /** The committed entries of a range of partitions, in name order. */
   entries(range?: NameRange): IteratorObject<CatalogEntry, undefined> {
     return this.#slots

@@ -37,6 +37,11 @@ export class AssignedHeads {
     }
   }
 
+  /** Frees a partition's head if the store has one as high, as it has after a drop. */
+  release(partition: string): void {
+    if (this.head(partition) === this.#storedHead(partition)) this.#heads.delete(partition);
+  }
+
   /** Allocates `count` consecutive counters and returns the first. */
   take(partition: string, count: number): number {
     const first = this.head(partition) + 1;

@@ -240,6 +240,10 @@ export class WriteCoordinator {
     }
   }
 
+  onDropped(partition: string): void {
+    this.#heads.release(partition);
+  }
+
   /**
    * Handles a change of the partition's replica set, after which acknowledgements from the old set do not count. Writes
    * without a version are rejected; the outcome of the others is unknown.

@@ -114,7 +114,7 @@ export class Catalog {
 
   /** Partitions that were created, and not dropped since. */
   existing(): CatalogEntry[] {
-    return [...this.entries().filter(({ exists }) => exists)];
+    return this.#state.existing();
   }
 
   isPlacedHere(partition: string, counted?: number): boolean {

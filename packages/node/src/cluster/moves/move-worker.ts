@@ -34,6 +34,7 @@ export class MoveWorker {
   readonly #isClosed: () => boolean;
   /** The epoch and store for which the work is done. */
   #done = '';
+  #blocking: { readonly state: string; readonly why: string | undefined } | undefined;
   #failure: { readonly message: string; readonly count: number; readonly atMs: number } | undefined;
 
   constructor(options: MoveWorkerOptions, isClosed: () => boolean) {
@@ -54,12 +55,20 @@ export class MoveWorker {
         ? `cannot reach ${missing.join(', ')}`
         : (this.#currentError ??
           catalog.blockedWithout(current.move?.gone ?? []) ??
-          // A partition change may have raced with the start of the move.
-          (current.move && blockingPartition(catalog.existing(), current)));
+          (current.move && this.#blockingPartition()));
     const isSettled =
       current.move?.phase !== 'settling' || (catalog.undecided.length === 0 && !this.#hasStrays);
     const isReady = this.#done === this.#task && isSettled && (error ?? this.#failure) === undefined;
     return { isReady, error, copiedBytes: current.move === undefined ? 0 : this.#copiedBytes() };
+  }
+
+  /** A partition change may have raced with the start of the move. */
+  #blockingPartition(): string | undefined {
+    const { view, catalog } = this.#options;
+    const state = `${view.epoch} ${catalog.digest}`;
+    if (this.#blocking?.state !== state)
+      this.#blocking = { state, why: blockingPartition(catalog.existing(), view.current) };
+    return this.#blocking.why;
   }
 
   /** Does any work that the current epoch still requires. Never rejects: a later call retries after a failure. */

@@ -67,6 +67,9 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
       tasksOf(runtime).report('epoch-change', thrown);
     }
   });
+  catalog.onCommitted((partition) => {
+    if (!catalog.exists(partition)) quorumWrites.coordinator.onDropped(partition);
+  });
   catalog.onLearned(({ moved }) => {
     changedPartitions.touch(moved);
     for (const partition of moved) {

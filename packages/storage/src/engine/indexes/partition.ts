@@ -3,7 +3,7 @@
  * unloaded when enough other partitions have been loaded since.
  */
 
-import { type DigestKernel, type IndexRange, TAG_BYTES } from '@mendlog/core';
+import { type DigestKernel, type IndexRange, LIMITS, TAG_BYTES } from '@mendlog/core';
 import type { Block } from '../blocks/block.ts';
 import type { Blocks } from '../blocks/block-locations.ts';
 import type { BlockOwner, Extent } from '../blocks/block-owner.ts';
@@ -192,6 +192,14 @@ export class Partition implements BlockOwner {
   /** The sum that a summary shows, which is empty once all records are trimmed. */
   get sum(): Readonly<DigestSum> {
     return this.row.trimmedTo >= this.row.head ? emptySum() : this.row.root;
+  }
+
+  /** Whether its row says all about it, and no command has anything left to remove. */
+  get isPackable(): boolean {
+    const { head, cleanedTo, isDiscarded, trimmedKeys } = this.row;
+    const hasLeftovers =
+      this.#extents !== NONE || this.retried.length > 0 || trimmedKeys.count > LIMITS.trimmedAppendsMax;
+    return cleanedTo >= head && !isDiscarded && !hasLeftovers;
   }
 
   hash({ bytes, ends }: Frames, tags: Uint8Array = new Uint8Array(ends.length * TAG_BYTES)): Uint8Array {

@@ -30,6 +30,7 @@ import {
   type PartitionContext,
   type PartitionRow,
 } from './partition.ts';
+import { PartitionsByName } from './partitions-by-name.ts';
 import { RunCache } from './tombstone-run-cache.ts';
 
 /** The database's copy of these fields of meta.json, which shows that the two belong to the same store. */
@@ -89,7 +90,8 @@ export class StoreState implements PartitionContext {
   readonly documents: Documents;
   readonly hints: HintRows;
   /** The partitions by name, excluding discarded ones. */
-  readonly partitions = new SortedMap<Partition>();
+  readonly partitions = new PartitionsByName(this);
+  /** The partitions that are not packed. */
   readonly partitionsById = new Map<number, Partition>();
   readonly damaged = new Set<Partition>();
   readonly runCache = new RunCache();
@@ -102,6 +104,8 @@ export class StoreState implements PartitionContext {
   readonly #unsaved = new Set<Partition>();
   /** The partitions that have changed since `#totals`, `#held` and `#largest` were last brought up to date. */
   readonly #uncounted = new Set<Partition>();
+  /** The partitions without records that may be packed once their rows are saved. */
+  readonly #emptied = new Set<Partition>();
   readonly #held = new SortedMap<Partition>();
   readonly #largest = new Largest<Partition>(LIMITS.largestPartitionsMax);
   /** The partitions that were loaded last, as a ring. */
@@ -138,6 +142,7 @@ export class StoreState implements PartitionContext {
   change(name: string): Partition {
     const partition =
       this.partitions.get(name) ?? this.#add(this.row.nextPartition++, emptyPartitionRow(name));
+    if (!this.partitionsById.has(partition.id)) this.#register(partition);
     this.changed(partition);
     return partition;
   }
@@ -199,6 +204,20 @@ export class StoreState implements PartitionContext {
     return this.tables.freeze();
   }
 
+  /** Packs the partitions whose records are all gone. Call it only while no checkpoint is running. */
+  packEmptied(): void {
+    this.#countChanges();
+    for (const partition of this.#emptied) {
+      if (this.#unsaved.has(partition)) continue;
+      this.#emptied.delete(partition);
+      if (!partition.isPackable || this.damaged.has(partition) || this.uncleaned.has(partition)) continue;
+      if (this.partitionsById.get(partition.id) !== partition) continue;
+      partition.unload();
+      this.partitionsById.delete(partition.id);
+      this.partitions.pack(partition);
+    }
+  }
+
   /**
    * Writes a checkpoint synchronously, after emptying the tables in `cleared`. Only for a store that is opening, and so
    * has no blocks in memory.
@@ -219,17 +238,21 @@ export class StoreState implements PartitionContext {
       if (owner === undefined || intact === undefined) throw this.tables.corruption(table.copies[0]);
       this.storage.register(owner, values.decode(intact));
     }
-    this.#countChanges();
+    this.packEmptied();
   }
 
   #add(id: number, row: PartitionRow): Partition {
     const partition = new Partition(id, row, this);
-    this.partitionsById.set(id, partition);
+    this.#register(partition);
     this.changedNames.add(row.name);
-    if (!row.isDiscarded) this.partitions.set(row.name, partition);
     if (row.isDiscarded || row.cleanedTo < row.trimmedTo) this.uncleaned.add(partition);
     this.#uncounted.add(partition);
     return partition;
+  }
+
+  #register(partition: Partition): void {
+    this.partitionsById.set(partition.id, partition);
+    if (!partition.row.isDiscarded) this.partitions.set(partition);
   }
 
   #countChanges(): void {
@@ -247,6 +270,7 @@ export class StoreState implements PartitionContext {
       // The name of a discarded partition may belong to a new one.
       if (this.#held.get(row.name) === partition) this.#held.delete(row.name);
       this.#largest.delete(partition);
+      this.#emptied.add(partition);
     }
     this.#uncounted.clear();
   }

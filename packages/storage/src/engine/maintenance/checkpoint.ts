@@ -92,6 +92,7 @@ export async function writeCheckpoint(
   journal.checkpointed = sequence;
   onCommitted();
   for (const block of written) adopt(state, block);
+  state.packEmptied();
   await deleteFiles(options, dead);
 }
 
@@ -219,7 +220,7 @@ function deletesTrimmedKey(
   if (value !== undefined || !PUT_ROWS.table.copies.includes(table)) return false;
   const stored = tables.database.get(table, key);
   const intact = stored && PUT_ROWS.table.unseal(key, stored);
-  // A partition is forgotten only after all its records were trimmed.
+  // A partition is forgotten or packed only after all its records were trimmed.
   const { trimmedTo = Number.POSITIVE_INFINITY } = partitionsById.get(scopeOf(key))?.row ?? {};
   return intact !== undefined && PUT_ROWS.values.decode(intact).counter <= trimmedTo;
 }

@@ -28,6 +28,8 @@ export function rebuildIndex(state: StoreState, corrupt: readonly TableSchema[])
   const saveIfFull = (): void => {
     if (state.tables.changedRows >= state.settings.checkpointRows) state.saveSync();
   };
+  // Packed partitions have keys too.
+  for (const name of state.partitions.keys()) state.change(name);
   for (const partition of state.partitionsById.values()) {
     const { root, trimmedKeys } = partition.row;
     const superseded: Version[] = [];

@@ -30,8 +30,8 @@ export function* scrubSteps(
       return yield indexFinding(state.tables.corruption(name).message);
     }
   const [lastPartition = 0, lastBlock = 0] = (after ?? START).split(' ').map(Number);
-  const partitions = [...state.partitions.values()].filter(
-    ({ id, row }) => id >= lastPartition && includes(row.name),
+  const partitions = [...state.partitionsById.values()].filter(
+    ({ id, row }) => !row.isDiscarded && id >= lastPartition && includes(row.name),
   );
   for (const [index, partition] of partitions.sort((a, b) => a.id - b.id).entries()) {
     const { lastPosition } = partition.row;

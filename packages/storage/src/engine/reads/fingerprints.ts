@@ -3,14 +3,15 @@
 import type { FingerprintSource } from '@mendlog/core';
 import { add48, RecentFingerprints, watermarkHash } from '../../formats/fingerprint.ts';
 import type { Partition } from '../indexes/partition.ts';
+import type { PartitionsByName } from '../indexes/partitions-by-name.ts';
 
 export class RootFingerprints implements FingerprintSource {
-  readonly #partitions: () => ReadonlyMap<string, Partition>;
+  readonly #partitions: () => PartitionsByName;
   readonly #recent = new RecentFingerprints();
   /** The cached hash of each partition's watermarks, which change far less often than its records. */
   readonly #hashed = new WeakMap<Partition, Parameters<typeof watermarkHash>[0] & { hash: number }>();
 
-  constructor(partitions: () => ReadonlyMap<string, Partition>) {
+  constructor(partitions: () => PartitionsByName) {
     this.#partitions = partitions;
   }
 

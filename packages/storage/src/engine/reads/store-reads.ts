@@ -265,7 +265,7 @@ export abstract class StoreReads {
   }
 
   get isEmpty(): boolean {
-    return this.lastState.partitionsById.size === 0;
+    return this.lastState.partitions.size + this.lastState.partitionsById.size === 0;
   }
 
   get storedBytes(): Readonly<Record<string, number>> {

@@ -93,7 +93,8 @@ function firstArrivals(
     found = found.sort((a, b) => a.position - b.position).slice(0, recordsMax);
     horizon = found[recordsMax - 1]?.position ?? horizon;
   };
-  for (const name of partitions ?? state.partitions.keys()) {
+  for (const name of partitions ??
+    state.partitionsById.values().flatMap(({ row }) => (row.isDiscarded ? [] : [row.name]))) {
     const partition = state.partitions.get(name);
     if (partition === undefined || partition.row.lastPosition < from) continue;
     const before = found.length;

@@ -77,7 +77,7 @@ export function execute(state: StoreState, { command, frames, shipped }: HashedC
       return true;
     case 'renew':
       // A fence promises that the store has every write below it, which only the store that has set it can know.
-      for (const [name, { row }] of state.partitions) state.change(name).row.fencedTo = row.purgedTo;
+      for (const { row } of state.partitions.values()) state.change(row.name).row.fencedTo = row.purgedTo;
       state.row.storeId = command.storeId;
       return true;
     default:

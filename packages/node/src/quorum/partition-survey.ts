@@ -9,6 +9,7 @@ import {
   pageOfKeys,
   type Store,
   type TimeWindow,
+  toMendlogError,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type VersionRange,
@@ -23,12 +24,18 @@ import {
 } from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { atIterationEnd, SharedCalls, sendEachAlone } from '@mendlog/transport/shared-calls';
+import {
+  atIterationEnd,
+  type Batch,
+  type Results,
+  SharedCalls,
+  sendEachAlone,
+} from '@mendlog/transport/shared-calls';
 import type { CommonParts } from '../peers/common-parts.ts';
 import type { PeerCalls, Peers } from '../peers/peer-heartbeats.ts';
 import type { Placement } from '../peers/replica-set-cache.ts';
 import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.ts';
-import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.ts';
+import type { OutlineOutcome, PrefixesRequest } from '../protocol/peer-calls/read-calls.ts';
 import type { RequestedLevel } from '../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
@@ -68,6 +75,9 @@ const ANY_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_HIGHEST, li
 export class PartitionSurvey {
   readonly #options: PartitionSurveyOptions;
   readonly #fetchOutline: FetchOutline;
+  readonly #prefixCalls = new SharedCalls<PrefixesRequest, readonly boolean[]>({
+    loadOf: ({ prefixes }) => Math.max(1, prefixes.length) / LIMITS.rangesMax,
+  });
   readonly #listings: SharedCalls<string, Listing>;
 
   constructor(options: PartitionSurveyOptions) {
@@ -162,11 +172,14 @@ export class PartitionSurvey {
    * key. Rejects with UNAVAILABLE or READ_TIMEOUT.
    */
   async mayHavePrefixes(partition: string, prefixes: string[]): Promise<boolean[]> {
-    const { store } = this.#options;
+    const { store, peers } = this.#options;
     if (!store.supports.listKeys) return prefixes.map(() => true);
     const responses = await this.#collect<readonly boolean[]>(partition, {
       here: () => hasPrefixes(store, partition, prefixes),
-      there: ({ peer }, replicas, opts) => peer.hasPrefixes.query({ partition, replicas, prefixes }, opts),
+      there: ({ node, peer }, replicas, opts) =>
+        this.#prefixCalls.submit(peers.connectionTo(node), { partition, replicas, prefixes }, (all) =>
+          lookUpPrefixes(peer, all, opts),
+        ),
       needed: (replicas) => responsesNeeded('QUORUM', replicas),
     });
     const lists = [...responses.values()];
@@ -233,6 +246,26 @@ export class PartitionSurvey {
       },
     });
   }
+}
+
+/** Asks a peer about several partitions in one call, and about each that the response lacks in a call of its own. */
+async function lookUpPrefixes(
+  { hasPrefixes }: PeerCalls['peer'],
+  requests: Batch<PrefixesRequest>,
+  opts: CallOptions,
+): Promise<Results<readonly boolean[]>> {
+  const [first, ...more] = requests;
+  const found = await hasPrefixes.query({ ...first, more }, opts).catch((thrown: unknown) => {
+    // The peer may be in sync on the others.
+    if (more.length > 0 && toMendlogError(thrown).code === 'NO_VOTE') return [];
+    throw thrown;
+  });
+  let end = 0;
+  return requests.map((request) => {
+    const start = end;
+    end += request.prefixes.length;
+    return end <= found.length ? found.slice(start, end) : hasPrefixes.query(request, opts);
+  });
 }
 
 function tooFew(

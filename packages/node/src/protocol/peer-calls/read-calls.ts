@@ -30,6 +30,12 @@ const Ranges = z.object({
 export type DigestsRequest = z.input<typeof Ranges>;
 export type DigestsOutcome = { readonly digests: readonly RangeDigest[] } | { readonly error: ErrorShape };
 
+const Prefixes = PartitionOnly.extend({
+  replicas: ReplicaCount,
+  prefixes: z.array(z.string()).max(LIMITS.rangesMax),
+});
+export type PrefixesRequest = z.output<typeof Prefixes>;
+
 const OutlineInput = z.object({
   partition: PartitionId,
   /** The replica count that the caller assumes; 0 for all nodes. */
@@ -72,9 +78,18 @@ export const readCalls = {
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
   ).returns<PackedKeyResponses>(),
-  /** Returns, for each prefix, whether a put key begins with it. Throws NO_VOTE while recovering. */
+  /**
+   * Returns, for each prefix, whether a put key begins with it, and then the same for the partitions in `more`, which an
+   * older node leaves out. Throws NO_VOTE while recovering any of them.
+   */
   hasPrefixes: query(
-    PartitionOnly.extend({ replicas: ReplicaCount, prefixes: z.array(z.string()).max(LIMITS.rangesMax) }),
+    Prefixes.extend({
+      more: z
+        .array(Prefixes)
+        .max(LIMITS.rangesMax)
+        .refine((all) => all.reduce((sum, { prefixes }) => sum + prefixes.length, 0) <= LIMITS.rangesMax)
+        .optional(),
+    }),
   ).returns<readonly boolean[]>(),
 
   /**

@@ -41,10 +41,11 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
       const lookUp = () => lookUpKeys({ store, isInSyncOn }, groups, withRecords);
       return beforeLookup(store, groups)?.then(lookUp) ?? lookUp();
     },
-    hasPrefixes({ partition, replicas, prefixes }) {
-      recovery.expectInSync(partition, replicas);
-      return hasPrefixes(store, partition, prefixes);
-    },
+    hasPrefixes: ({ more = [], ...first }) =>
+      [first, ...more].flatMap(({ partition, replicas, prefixes }) => {
+        recovery.expectInSync(partition, replicas);
+        return hasPrefixes(store, partition, prefixes);
+      }),
 
     listKeys({ partition, replicas, range, scan }) {
       recovery.expectInSync(partition, replicas);

@@ -15,6 +15,7 @@ import { sum } from '../harness/statistics.ts';
 import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 import { printTable } from '../harness/table.ts';
 import { atFixedRate } from '../load/fixed-rate.ts';
+import { compareStreams, FLAGS as STREAM_FLAGS } from './streams.ts';
 
 const IN_FLIGHT = 200;
 const RECORDS = 5;
@@ -28,6 +29,7 @@ const FLAGS = {
   }),
   busy: flag(COUNT, 'partitions that are each written once a second', { default: 1000, smoke: 80 }),
   settle: flag(COUNT, 'seconds to wait for the checkpoint after the creation', { default: 40 }),
+  ...STREAM_FLAGS,
   checkout: optional(CHECKOUT, 'measure another checkout instead'),
   profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
 };
@@ -43,6 +45,7 @@ export default defineSuite(FLAGS, async (run, options) => {
     series.addAll(heading, await measure(run, size, options));
   }
   printTable('CPU seconds of three nodes, by the number of partitions:', series.rows());
+  await compareStreams(run, options);
 });
 
 const nameOf = (i: number): string => `s-${String(i).padStart(6, '0')}`;

@@ -12,7 +12,7 @@ import { addBucket, addStream, connectTo, nats, startNats } from '../comparison/
 import { COUNT, flag, listOf, oneOf } from '../harness/flags.ts';
 import { requireLinux } from '../harness/requirements.ts';
 import type { Run } from '../harness/run.ts';
-import { defineSuite } from '../harness/suite.ts';
+import { defineSuite, type OptionsOf } from '../harness/suite.ts';
 import { printTable } from '../harness/table.ts';
 
 interface JobEvent {
@@ -67,13 +67,14 @@ const DAY_NANOSECONDS = 24 * 3600 * 1e9;
 const NO_PROGRESS: Progress = { events: 0, latest: '', lastId: 0 };
 
 const SYSTEMS = {
-  mendlog: { name: 'Mendlog', start: startMendlog },
+  mendlog: { name: 'Mendlog', start: (site: Site) => startMendlog(site, '@serial') },
+  'mendlog-ordinary': { name: 'Mendlog, streams not serial', start: (site: Site) => startMendlog(site, '') },
   nats: { name: 'NATS, default', start: (site: Site) => startJetStream(site, {}) },
   'nats-always': { name: 'NATS, sync_interval: always', start: (site: Site) => startJetStream(site) },
 };
 const IDS = Object.keys(SYSTEMS) as (keyof typeof SYSTEMS)[];
 
-const FLAGS = {
+export const FLAGS = {
   only: flag(listOf(oneOf(IDS)), 'the systems', { default: IDS.join(), smoke: 'mendlog' }),
   streams: flag(COUNT, 'streams of three events each', { default: 3000, smoke: 10 }),
 };
@@ -81,9 +82,9 @@ const FLAGS = {
 export default defineSuite(FLAGS, compareStreams);
 
 /** Prints the CPU time of the servers and the client of each system. Throws if a projection is wrong. */
-export async function compareStreams(run: Run, { only = IDS, streams = 3000 }: Wanted = {}): Promise<void> {
+export async function compareStreams(run: Run, { only, streams }: OptionsOf<typeof FLAGS>): Promise<void> {
   requireLinux();
-  if (only.some((id) => id !== 'mendlog')) for (const kit of nats.kits) install(kit);
+  if (only.some((id) => id.startsWith('nats'))) for (const kit of nats.kits) install(kit);
   const results = new Map<string, Awaited<ReturnType<typeof measure>>>();
   for (const id of only) results.set(id, await measure(run, SYSTEMS[id], streams));
   printTable(
@@ -94,11 +95,6 @@ export async function compareStreams(run: Run, { only = IDS, streams = 3000 }: W
       return { labels: { system: name }, samples: streams, figures };
     }),
   );
-}
-
-interface Wanted {
-  readonly only?: readonly (keyof typeof SYSTEMS)[];
-  readonly streams?: number;
 }
 
 async function measure(run: Run, { name, start }: (typeof SYSTEMS)[keyof typeof SYSTEMS], streams: number) {
@@ -131,7 +127,7 @@ function withEvent(before = NO_PROGRESS, id: number, { text }: JobEvent): Progre
   return id <= before.lastId ? before : { events: before.events + 1, latest: text, lastId: id };
 }
 
-async function startMendlog({ run, processes }: Site): Promise<Service> {
+async function startMendlog({ run, processes }: Site, suffix: string): Promise<Service> {
   const nodes = await run.startNodes();
   processes.adopt(Object.values(nodes.pids), () => nodes[Symbol.asyncDispose]());
   const client = (await importMendlog()).createClient({ nodes: nodes.urls, timeoutMs: TIMEOUT_MS });
@@ -139,7 +135,7 @@ async function startMendlog({ run, processes }: Site): Promise<Service> {
   const caughtUp = new AbortController();
   return {
     report: (job, event, idempotencyKey) =>
-      client.partition(`job.${job}@serial`).append(event, { idempotencyKey }),
+      client.partition(`job.${job}${suffix}`).append(event, { idempotencyKey }),
     project: () =>
       client.consumeEach<JobEvent>(
         'job.*',
@@ -148,7 +144,7 @@ async function startMendlog({ run, processes }: Site): Promise<Service> {
           deleted || progress.modify(partition, (before) => withEvent(before, id, value)),
         { signal: caughtUp.signal, onCaughtUp: () => caughtUp.abort() },
       ),
-    progressOf: async (job) => (await progress.get(`job.${job}@serial`))?.value,
+    progressOf: async (job) => (await progress.get(`job.${job}${suffix}`))?.value,
     [Symbol.asyncDispose]: () => client.close(),
   };
 }

@@ -58,6 +58,7 @@ export function refusalOfCall(path: string): MendlogError | undefined {
 /**
  * Resolves a call that ff76e69 lacks to undefined. For `snapshotPage`, a node then reads the page itself, and a gateway
  * reads an ordinary one. For `whole`, a backup reads the partition in pages.
+ * For `differingRoots`, a node lists all roots.
  */
 export function unlessUnknownCall(thrown: unknown): undefined {
   if (!isUnknownCall(toMendlogError(thrown))) throw thrown;

@@ -96,7 +96,7 @@ export interface ChangeTracking {
 export interface FingerprintSource {
   /** The partition's fingerprint: 0 if the partition is empty, and undefined while it cannot be computed. */
   current(partition: string): number | undefined;
-  /** Returns the given fingerprints that no partition has or recently had. */
+  /** Returns the given fingerprints that no recent commit has resulted in. It may leave out current ones too. */
   unknown(fingerprints: Iterable<number>): Set<number>;
 }
 

@@ -5,11 +5,10 @@ import {
   type EngineStore,
   type FingerprintSource,
   MendlogError,
-  type PartitionSummary,
   type Store,
   WriteHooks,
 } from '@mendlog/core';
-import { add48, low48, RecentFingerprints, watermarkHash } from '@mendlog/storage/formats';
+import { fingerprintOf, RecentFingerprints } from '@mendlog/storage/formats';
 import {
   completeIntegrity,
   largestPartitionsOf,
@@ -143,25 +142,11 @@ class SummaryFingerprints implements FingerprintSource {
 
   current(partition: string): number | undefined {
     const summary = this.#store.summary(partition);
-    return summary === undefined ? 0 : fingerprintOf(summary);
+    if (summary === undefined) return 0;
+    return summary.cleanedTo < summary.trimmedTo ? undefined : fingerprintOf(summary);
   }
 
   unknown(fingerprints: Iterable<number>): Set<number> {
-    const unknown = this.#recent.unknown(fingerprints);
-    if (unknown.size > 0)
-      for (const summary of this.#store.partitions()) unknown.delete(fingerprintOf(summary) ?? 0);
-    return unknown;
+    return this.#recent.unknown(fingerprints);
   }
-}
-
-function fingerprintOf({
-  partition,
-  root,
-  trimmedTo,
-  cleanedTo,
-  purgedTo,
-  retried,
-}: PartitionSummary): number | undefined {
-  if (cleanedTo < trimmedTo) return undefined;
-  return add48(low48(root, 0), watermarkHash({ name: partition, trimmedTo, purgedTo, retriedTag: retried }));
 }

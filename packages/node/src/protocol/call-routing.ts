@@ -16,6 +16,7 @@ const BULK: readonly PeerCallName[] = [
   'items',
   'symbols',
   'roots',
+  'differingRoots',
 ];
 
 /** The lane (message priority) of peer calls, by path. Calls that are not listed use the default lane, `call`. */

@@ -49,12 +49,13 @@ export function fingerprintRequest(samples: readonly Sample[]): FingerprintReque
 }
 
 export function fingerprintResponse(
-  store: Store,
-  source: FingerprintSource,
+  { store, source }: { readonly store: Store; readonly source: FingerprintSource },
   request: FingerprintRequest,
+  isCurrent: (fingerprint: number) => boolean,
 ): FingerprintResponse {
+  const others = unpack(request.fingerprints).filter((fingerprint) => !isCurrent(fingerprint));
   return {
-    unknown: pack([...source.unknown(unpack(request.fingerprints))]),
+    unknown: pack([...source.unknown(others)]),
     watermarks: request.suspects.map((partition) =>
       source.current(partition) === undefined ? null : watermarksOf(store, partition),
     ),

@@ -10,7 +10,7 @@ export function partitionUpdates(
 ): HeldChanges {
   const { store, changedPartitions, incarnation: process } = parts;
   const since = after?.process === process ? after.revision : 0;
-  const { revision, partitions } = changedPartitions.changedSince(since);
+  const { revision, isAll, partitions } = changedPartitions.changedSince(since);
   const held = partitions.map((partitionId) => {
     const summary = store.summary(partitionId);
     return {
@@ -19,7 +19,6 @@ export function partitionUpdates(
       root: Buffer.from(summary?.root ?? []).toString('hex'),
     };
   });
-  const isAll = since === 0;
   return {
     cursor: { process, revision },
     isAll,

@@ -1,4 +1,4 @@
-/** Planted bugs that make the healing history or the verified times untrue. */
+/** Planted bugs that hide a difference, or make the healing history or the verified times untrue. */
 import { foundBy, type Mutation } from './mutation.ts';
 
 export const VERIFICATION_MUTATIONS: readonly Mutation[] = [
@@ -14,6 +14,21 @@ export const VERIFICATION_MUTATIONS: readonly Mutation[] = [
       change: { value: 'askedMs' },
     },
   ]),
+  ...foundBy(
+    { script: 'a partition that a replica lacks is found after all nodes have restarted', invariants: ['I2'] },
+    [
+      {
+        name: 'new-view-not-compared',
+        breaks: 'the divergence detector compares only what changes after a node has returned',
+        change: { value: '[]' },
+      },
+      {
+        name: 'one-sided-partitions-overlooked',
+        breaks: 'a sketch does not find the partitions that the peer lacks altogether',
+        change: { value: '[]' },
+      },
+    ],
+  ),
   {
     name: 'history-not-handed-back',
     breaks: 'the incidents that a node saw before it lost its disk are never verified',

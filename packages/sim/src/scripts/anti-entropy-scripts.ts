@@ -85,6 +85,18 @@ export const ANTI_ENTROPY_SCRIPTS: Scripts = {
     const problem = () => (s.machine('c').disk.holds(record) ? undefined : 'c lacks a record that b has');
     await world.eventually('I2', problem, 15_000);
   },
+
+  async 'a partition that a replica lacks is found after all nodes have restarted'(world) {
+    const node = { ...NO_HEALING, reconciliation: { intervalMs: 3_600_000 } };
+    const s = await ScriptedCluster.start(world, 'abc', { node });
+    const held = s.hold('c', 'requests', 'peer.store', 'peer.propose');
+    const record = recordOf(await s.client('a').append());
+    await s.stop('abc', 'crash', 0);
+    required(held.count > 0 && !s.machine('c').disk.holds(record), 'c has the record');
+    await s.start('abc', 0);
+    const problem = () => (s.machine('c').disk.holds(record) ? undefined : 'c lacks a record that b has');
+    await world.eventually('I2', problem, 10_000);
+  },
 };
 
 /** Puts all of MANY_KEYS at once. Throws unless all are acknowledged, and resolves with the last write. */

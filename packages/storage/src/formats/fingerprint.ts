@@ -1,5 +1,6 @@
 /** The arithmetic of partition fingerprints, on which all storage engines must agree. */
 import { createHash } from 'node:crypto';
+import type { PartitionSummary } from '@mendlog/core';
 
 const FINGERPRINT_MODULUS = 2 ** 48;
 /**
@@ -46,6 +47,11 @@ export function watermarkHash({
     createHash('sha256').update(`${name} ${trimmedTo} ${purgedTo} `).update(retriedTag).digest(),
     0,
   );
+}
+
+/** The fingerprint of a summary. It includes trimmed records that await removal. */
+export function fingerprintOf({ partition, root, trimmedTo, purgedTo, retried }: PartitionSummary): number {
+  return add48(low48(root, 0), watermarkHash({ name: partition, trimmedTo, purgedTo, retriedTag: retried }));
 }
 
 export function add48(a: number, b: number): number {

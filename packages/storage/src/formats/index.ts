@@ -1,7 +1,7 @@
 /** Formats that are both stored and sent between nodes. */
 
 export { ClusterIdentityShape } from './cluster-identity-schema.ts';
-export { add48, low48, RecentFingerprints, watermarkHash } from './fingerprint.ts';
+export { fingerprintOf, low48, RecentFingerprints } from './fingerprint.ts';
 export { sealSecret, secretCheckText, unsealSecret } from './hash-secret.ts';
 export {
   grantShape,

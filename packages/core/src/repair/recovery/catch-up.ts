@@ -52,6 +52,11 @@ export class CatchUp {
     return this.#open;
   }
 
+  /** The name up to which the peer's partitions have been compared, or undefined if all have. */
+  get comparedTo(): string | undefined {
+    return this.#hasComparedAll ? undefined : this.#lastCompared;
+  }
+
   /** Starts over, because earlier comparisons are now stale. */
   begin(atTick: number): void {
     this.#beganAt = atTick;

@@ -223,6 +223,12 @@ export class RecoveryState {
     return new Set(this.#isInSync ? [] : [...this.#catchUps.values()].flatMap(({ open }) => [...open]));
   }
 
+  /** Up to this name, each partition is in sync or `open`. Undefined if that holds for all. */
+  get comparedTo(): string | undefined {
+    if (this.#awaitsCallers || this.awaitedFounders.length > 0) return '';
+    return [...this.#catchUps.values()].flatMap(({ comparedTo }) => comparedTo ?? []).sort()[0];
+  }
+
   /** Whether recovery will fetch this node's records of the partition, so that no other repair needs to. */
   willFetch(partition: string, node: string): boolean {
     const catchUp = this.#catchUps.get(node);

@@ -24,11 +24,16 @@ export class MatchTimes {
   #roundMs = NEVER;
   #comparedMs = NEVER;
 
-  /** Forgets all matches, because the peers have changed. The next round must name every partition. */
+  /** Forgets all matches, because the peers have changed. All partitions must then be compared with them. */
   reset(): void {
     this.#changed.clear();
     this.#roundMs = NEVER;
     this.#comparedMs = NEVER;
+  }
+
+  /** Notes that these partitions differed when all were compared, and so have not matched since the reset. */
+  differ(partitions: Iterable<string>): void {
+    for (const partition of partitions) this.#changed.set(partition, NEVER);
   }
 
   /** Begins a round with the partitions that have changed since the previous one. */

@@ -13,6 +13,7 @@ import { blockingPartition, idsOf, type Membership, requiredFor } from '@mendlog
 import type { MemberReport } from '../../protocol/membership-messages.ts';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.ts';
 import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.ts';
+import type { ChangedPartitions } from '../../repair/anti-entropy/changed-partitions.ts';
 import type { HintedHandoff } from '../../repair/hints/hinted-handoff.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { MoveCopier, type MoveCopierOptions } from './move-copier.ts';
@@ -21,6 +22,7 @@ import type { StoredMembership } from './stored-membership.ts';
 export interface MoveWorkerOptions extends MoveCopierOptions {
   readonly storedMembership: StoredMembership;
   readonly catalog: Catalog;
+  readonly changedPartitions: ChangedPartitions;
   readonly antiEntropy: Pick<AntiEntropy, 'jobs'>;
   readonly hints: Pick<HintedHandoff, 'counts'>;
   readonly isInSync: () => boolean;
@@ -35,6 +37,8 @@ export class MoveWorker {
   /** The epoch and store for which the work is done. */
   #done = '';
   #blocking: { readonly state: string; readonly why: string | undefined } | undefined;
+  /** The sizes of the partitions that this node gains in the current epoch, as of a revision of the changes. */
+  #gained = { revision: 0, sizes: new Map<string, number>(), bytes: 0 };
   #failure: { readonly message: string; readonly count: number; readonly atMs: number } | undefined;
 
   constructor(options: MoveWorkerOptions, isClosed: () => boolean) {
@@ -43,6 +47,7 @@ export class MoveWorker {
     this.#copier = new MoveCopier(options, isClosed);
     options.view.onChange(() => {
       this.#failure = undefined;
+      this.#gained = { revision: 0, sizes: new Map(), bytes: 0 };
     });
   }
 
@@ -151,12 +156,18 @@ export class MoveWorker {
   }
 
   #copiedBytes(): number {
-    const { store, placement, peers } = this.#options;
+    const { store, placement, peers, changedPartitions } = this.#options;
+    const gained = this.#gained;
     const isGained = (partition: string): boolean =>
       placement.newReplicas(partition).includes(peers.self) &&
       !placement.oldReplicas(partition).includes(peers.self);
-    return store
-      .summaries()
-      .reduce((sum, { partition, bytes }) => sum + (isGained(partition) ? bytes : 0), 0);
+    const { revision, partitions } = changedPartitions.changedSince(gained.revision);
+    for (const partition of partitions.filter(isGained)) {
+      const bytes = store.summary(partition)?.bytes ?? 0;
+      gained.bytes += bytes - (gained.sizes.get(partition) ?? 0);
+      gained.sizes.set(partition, bytes);
+    }
+    gained.revision = revision;
+    return gained.bytes;
   }
 }

@@ -3,6 +3,7 @@
  * together with the scrub's position. After a crash, the saved times are older but still true.
  */
 
+import { hash } from 'node:crypto';
 import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
@@ -64,17 +65,20 @@ export function startVerifiedTimesTask(
       scrub: scrubber.position,
     };
   };
-  let savedText = loaded?.scrub === undefined ? '' : JSON.stringify(current());
-  let saveAtMs = runtime.now() + SAVE_MS_MIN;
+  let savedHash = loaded?.scrub === undefined ? '' : hashOf(current());
+  let last = { atMs: runtime.now(), partitions: 0 };
   const save = async (): Promise<void> => {
     const content = current();
-    const text = JSON.stringify(content);
-    saveAtMs = runtime.now() + Math.max(SAVE_MS_MIN, SAVE_MS_PER_PARTITION * content.partitions.length);
-    if (text !== savedText && (await file?.save(content))) savedText = text;
+    const contentHash = hashOf(content);
+    last = { atMs: runtime.now(), partitions: content.partitions.length };
+    if (contentHash !== savedHash && (await file?.save(content))) savedHash = contentHash;
   };
+  // The file shrinks soon after its partitions are dropped.
+  const pauseMs = () =>
+    Math.max(SAVE_MS_MIN, SAVE_MS_PER_PARTITION * Math.min(last.partitions, verifiedTimes.size));
   const task = tasksOf(runtime)
     .every('verification', POLL_MS, async () => {
-      if (runtime.now() >= saveAtMs) tasksOf(runtime).run('verification-save', save);
+      if (runtime.now() >= last.atMs + pauseMs()) tasksOf(runtime).run('verification-save', save);
       await reportExchange.poll().catch((thrown: unknown) => {
         reportUnlessCoded(runtime, 'verification', thrown);
         log.debug('the proof could not be updated', { error: messageOf(thrown) });
@@ -87,7 +91,11 @@ export function startVerifiedTimesTask(
       // Do not wait for a poll in flight: it has finished reading the store, and may be waiting for a hung peer.
       task.stop();
       const content = current();
-      await file?.close(JSON.stringify(content) === savedText ? undefined : content);
+      await file?.close(hashOf(content) === savedHash ? undefined : content);
     },
   };
+}
+
+function hashOf(content: Content): string {
+  return hash('sha256', JSON.stringify(content));
 }

@@ -71,6 +71,26 @@ export interface OfferResponse {
   readonly bytesMax: number;
 }
 
+/** The length of a sketch of partitions, which suffices for about 6,000 that differ. */
+export const PARTITION_SYMBOLS_MAX = 16_384;
+
+const SketchShape = z.object({
+  /** The caller, for the sketch of the partitions that it shares. Omitted for the sketch of all trim watermarks. */
+  from: NodeId.optional(),
+  symbols: z.int().min(1).max(PARTITION_SYMBOLS_MAX),
+  message: Bytes,
+});
+export type SketchRequest = z.infer<typeof SketchShape>;
+
+type Roots = readonly (ReplicaSummary & { readonly partition: string })[];
+
+export interface SketchDifference {
+  /** The replica's summaries that the caller's sketch lacks. */
+  readonly roots: Roots;
+  /** The IDs of the caller's partitions whose items the replica lacks. */
+  readonly ids: readonly number[];
+}
+
 export const repairCalls = {
   /**
    * Offers records by version, to learn which the replica lacks and reserve those. The `replay` or `fill` that then sends
@@ -150,9 +170,9 @@ export const repairCalls = {
   ).returns<{ readonly rows: Uint8Array }>(),
   root: query(PartitionOnly).returns<ReplicaSummary>(),
   /** The summaries of this replica's partitions in name order, starting after the given name. */
-  roots: query(PageOfNames).returns<{
-    readonly roots: (ReplicaSummary & { readonly partition: string })[];
-  }>(),
+  roots: query(PageOfNames).returns<{ readonly roots: Roots }>(),
+  /** Decodes the first symbols of the caller's sketch of its partitions. `found` is undefined if they are too few. */
+  differingRoots: query(SketchShape).returns<{ readonly found: SketchDifference | undefined }>(),
   /**
    * Compares partition fingerprints (fingerprint-check.ts), once the writes that arrived before the call are flushed.
    */

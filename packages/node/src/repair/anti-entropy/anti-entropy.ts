@@ -110,8 +110,8 @@ export class AntiEntropy {
   }
 
   /**
-   * The scheduled comparison. It fetches all roots of each live peer for which `isVerified` is false in a few messages,
-   * and queues a job for each partition that this node leads and whose roots differ. Never rejects.
+   * The scheduled comparison. It compares all partitions with each live peer for which `isVerified` is false, and
+   * queues a job for each that this node leads and whose roots differ. Never rejects.
    */
   async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
     const { runtime, log, metrics, peers } = this.#options;

@@ -1,10 +1,9 @@
 /**
- * Compares this replica with a peer: many partitions in an exchange, one in a session, or all by their roots.
+ * Compares this replica with a peer: many partitions in an exchange, one in a session, or all by a sketch.
  */
 
 import { chunksOf, LIMITS, rowCount, toMendlogError } from '@mendlog/core';
 import {
-  EMPTY_REPLICA,
   type ExchangeOutcome,
   type Job,
   replicaSummary,
@@ -18,17 +17,17 @@ import { abortablePeer } from '../copying/abortable-peer.ts';
 import type { RecordCopier } from '../copying/record-copier.ts';
 import type { CorruptionRepair } from './corruption-repair.ts';
 import { copyByListing } from './listing-copy.ts';
+import type { PartitionDifferences } from './partition-differences.ts';
 import type { PurgeAdoption } from './purge-adoption.ts';
 import { streamRanges } from './range-streaming.ts';
 import { runExchange } from './run-exchange.ts';
 import { runSession } from './run-session.ts';
 import type { RepairPeers } from './session-peers.ts';
-import { summariesOf } from './watermark-sync.ts';
 
-export interface ComparisonsOptions
-  extends CommonParts<'runtime' | 'log' | 'kernel' | 'metrics' | 'store' | 'placement'> {
+export interface ComparisonsOptions extends CommonParts<'runtime' | 'log' | 'kernel' | 'metrics' | 'store' | 'placement'> {
   readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
   readonly copier: RecordCopier;
+  readonly differences: PartitionDifferences;
   readonly purges: PurgeAdoption;
   readonly corruptRecords: CorruptionRepair;
   /** Called when a session begins. The returned function is called if it succeeds. */
@@ -157,22 +156,14 @@ export class Comparisons {
   }
 
   /**
-   * Returns the partitions that this node leads and whose roots differ from the peer's, which arrive in a few
-   * messages. Skips partitions that a recovering replica is about to fetch, to avoid sending them twice.
+   * Returns the partitions that this node leads and whose roots differ from the peer's. Skips partitions that a
+   * recovering replica is about to fetch, to avoid sending them twice.
    */
   async differingFrom(peerId: string): Promise<string[]> {
-    const { brings, leads, metrics, peers, placement, store } = this.#options;
-    const theirs = new Map(await Array.fromAsync(summariesOf(peers, peerId)));
-    const names = new Set([...theirs.keys(), ...store.summaries().map(({ partition }) => partition)]);
-    const shared = [...names].filter(
-      (partition) => leads(partition) && placement.replicaSet(partition).includes(peerId),
-    );
-    metrics.compared(shared.length);
-    const differing = shared.filter(
-      (partition) =>
-        !summariesAreEqual(replicaSummary(store, partition), theirs.get(partition) ?? EMPTY_REPLICA) &&
-        !brings(partition, peerId),
-    );
+    const { brings, leads, metrics, peers, differences } = this.#options;
+    const found = await differences.differingFrom(peerId);
+    metrics.compared(1);
+    const differing = found.filter((partition) => leads(partition) && !brings(partition, peerId));
     const { summaries } = bulkCalls(peers.connectionTo(peerId).call.peer);
     const left: string[] = [];
     for (const partitions of chunksOf(differing, LIMITS.batchGroupsMax)) {

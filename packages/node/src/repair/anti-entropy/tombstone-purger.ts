@@ -1,6 +1,7 @@
 /**
  * Purges tombstones in the background. Periodically runs one round of core's purge state machine, with all
- * replicas, for each partition that this node leads. See docs/consistency.md for what is purged when.
+ * replicas, for each partition that this node leads. It looks only at those that have changed since they last had
+ * nothing to purge. See docs/consistency.md for what is purged when.
  */
 
 import { type DigestKernel, MendlogError, prefixDigest, type Store, toMendlogError } from '@mendlog/core';
@@ -16,11 +17,13 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { Placement } from '../../peers/replica-set-cache.ts';
+import type { Backlog, ChangedPartitions } from './changed-partitions.ts';
 import type { PurgeAdoption } from './purge-adoption.ts';
 
 export interface TombstonePurgerOptions
   extends CommonParts<'runtime' | 'log' | 'kernel' | 'store' | 'peers' | 'writeTimeoutMs'> {
   readonly purges: Pick<PurgeAdoption, 'raise'>;
+  readonly changedPartitions: ChangedPartitions;
   readonly placement: Pick<Placement, 'replicaSet'>;
   /** The interval between passes; 0 disables purging. */
   readonly intervalMs: number;
@@ -38,15 +41,21 @@ export type PurgeLimit = (partition: string, counters: { from: number; to: numbe
 /** Lowers a counter to one up to which the partition may be fenced. */
 type FenceLimit = (partition: string, counter: number) => Promise<number>;
 
+const PARTITIONS_PER_YIELD = 256;
+
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;
   readonly #task: Task;
   readonly #heads: SettledHeads;
+  readonly #changes: Backlog | undefined;
+  /** The partitions that may have tombstones, or an unfinished purge. */
+  readonly #open = new Set<string>();
   #limit: PurgeLimit = async (_, { to }) => to;
   #fenceLimit: FenceLimit = async (_, counter) => counter;
 
   constructor(options: TombstonePurgerOptions) {
     this.#options = options;
+    this.#changes = options.intervalMs > 0 ? options.changedPartitions.follow() : undefined;
     this.#heads = new SettledHeads(2 * options.writeTimeoutMs);
     this.#task = tasksOf(options.runtime).every('tombstone-purge', options.intervalMs, () => this.#runPass());
   }
@@ -73,54 +82,69 @@ export class TombstonePurger {
   }
 
   async #runPass(): Promise<void> {
-    const { store, peers, placement } = this.#options;
+    const { runtime, peers } = this.#options;
     const { epoch, move } = peers.view.current;
     // Purge nothing during a membership change, because a new replica would take no part in the proof.
     if (move !== undefined) return;
-    const placedHere = new Set<string>();
-    const due: { partition: string; settledHead: number }[] = [];
-    for (const { partition, head } of store.summaries()) {
-      const replicas = placement.replicaSet(partition);
-      if (!replicas.includes(peers.self)) continue;
-      placedHere.add(partition);
-      const settledHead = this.#heads.settled(partition, head, this.#options.runtime.now());
-      // A purge needs every replica: nothing is purged while one is down.
-      const areAllUp = replicas.every((nodeId) => peers.isAlive(nodeId));
-      if (settledHead !== undefined && areAllUp && peers.fitness.coordinatorAmong(replicas) === peers.self)
-        due.push({ partition, settledHead });
-    }
-    this.#heads.keep(placedHere);
-    for (const { partition, settledHead } of due) {
+    for (const partition of this.#changes?.takeAll() ?? []) this.#open.add(partition);
+    let visited = 0;
+    for (const partition of this.#open) {
       if (this.#task.isClosed || peers.view.epoch !== epoch) return;
-      await this.#round(partition, settledHead);
+      if (await this.#visit(partition)) this.#open.delete(partition);
+      if (++visited % PARTITIONS_PER_YIELD === 0) await runtime.nextIteration();
+    }
+    this.#heads.keep(this.#open);
+  }
+
+  /** Runs a round if one is due. Resolves to whether nothing is left to do until the partition changes. */
+  async #visit(partition: string): Promise<boolean> {
+    const { runtime, store, peers, placement, log, ended } = this.#options;
+    const { head = 0, records = 0, fencedTo = 0 } = store.summary(partition) ?? {};
+    const replicas = placement.replicaSet(partition);
+    if (records + fencedTo === 0 || !replicas.includes(peers.self)) return true;
+    const settledHead = this.#heads.settled(partition, head, runtime.now());
+    if (settledHead === undefined) return false;
+    try {
+      if (peers.fitness.coordinatorAmong(replicas) === peers.self) {
+        // A purge needs every replica: nothing is purged while one is down.
+        if (!replicas.every((nodeId) => peers.isAlive(nodeId))) return false;
+        const last = await this.#lastTombstone(partition, settledHead);
+        // With a fence, another replica may have missed the end of a purge.
+        if (last + fencedTo > 0 && (await this.#round(partition, last)) === 'unproven') return false;
+      }
+      // A follower keeps a partition with tombstones too, because it may come to lead it.
+      return settledHead === head && (await this.#lastTombstone(partition, head)) === 0;
+    } catch (thrown) {
+      ended('failed');
+      const { code, message } = toMendlogError(thrown);
+      log.warn('tombstones could not be purged', { partition, code, error: message });
+      return false;
     }
   }
 
-  async #round(partition: string, settledHead: number): Promise<void> {
-    const { runtime, store, log, ended } = this.#options;
-    // Go no further than the last tombstone. A higher fence would needlessly reject imports of old records, and a
-    // higher purge watermark would make readers report gaps where nothing was removed.
-    const lastUpTo = (counter: number): Promise<number> =>
-      runCooperatively(runtime, lastTombstone(store, partition, counter));
+  #lastTombstone(partition: string, upTo: number): Promise<number> {
+    const { runtime, store } = this.#options;
+    return runCooperatively(runtime, lastTombstone(store, partition, upTo));
+  }
+
+  /**
+   * Goes no further than the last tombstone. A higher fence would needlessly reject imports of old records, and a higher
+   * purge watermark would make readers report gaps where nothing was removed.
+   */
+  async #round(partition: string, last: number): Promise<PurgeOutcome> {
+    const { store, log, ended } = this.#options;
     const limit = (to: number) => {
       const from = Math.max(store.purgedTo(partition), store.trimmedTo(partition)) + 1;
       // @mutation purge-ignores-consumer
       return this.#limit(partition, { from, to });
     };
-    try {
-      const outcome = await this.#run(
-        partition,
-        await this.#fenceLimit(partition, await lastUpTo(settledHead)),
-        (to) => limit(to).then(lastUpTo),
-      );
-      ended(outcome);
-      if (outcome === 'unproven')
-        log.info('tombstone purge postponed: the replicas still differ', { partition });
-    } catch (thrown) {
-      ended('failed');
-      const { code, message } = toMendlogError(thrown);
-      log.warn('tombstones could not be purged', { partition, code, error: message });
-    }
+    const outcome = await this.#run(partition, await this.#fenceLimit(partition, last), async (to) =>
+      this.#lastTombstone(partition, await limit(to)),
+    );
+    ended(outcome);
+    if (outcome === 'unproven')
+      log.info('tombstone purge postponed: the replicas still differ', { partition });
+    return outcome;
   }
 
   /**

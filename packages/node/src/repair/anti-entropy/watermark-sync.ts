@@ -5,20 +5,24 @@
  * peer's list of those too.
  */
 
-import { equalBytes, type Store, toMendlogError } from '@mendlog/core';
+import { equalBytes, forEachConcurrently, type Store, toMendlogError } from '@mendlog/core';
 import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
 import type { Log } from '../../common/log.ts';
 import type { Peers } from '../../peers/peer-heartbeats.ts';
 import { adoptTrim } from './adopt-trim.ts';
+import type { PartitionDifferences } from './partition-differences.ts';
 
-const PAGE = 10_000;
+/** Trims that run together share a flush. */
+const TRIMS_MAX = 256;
 
 export class WatermarkSync {
   readonly #store: Store;
   readonly #peers: Peers;
+  readonly #differences: PartitionDifferences;
   readonly #inFlight = new Set<Promise<void>>();
 
-  constructor(parts: { store: Store; peers: Peers; log: Log }) {
+  constructor(parts: { store: Store; peers: Peers; log: Log; differences: PartitionDifferences }) {
+    this.#differences = parts.differences;
     this.#store = parts.store;
     this.#peers = parts.peers;
     parts.peers.onAlive((peerId) => {
@@ -38,28 +42,18 @@ export class WatermarkSync {
   }
 
   async #adoptFrom(peerId: string): Promise<void> {
-    for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
-      const here = replicaSummary(this.#store, partition);
-      const hasOtherRetries = there.retried.length > 0 && !equalBytes(here.retried, there.retried);
-      if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) continue;
-      const { peer } = this.#peers.connectionTo(peerId).call;
-      const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;
-      await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
-    }
+    for await (const page of this.#differences.trimsOf(peerId))
+      await forEachConcurrently(page, TRIMS_MAX, ([partition, there]) =>
+        this.#adopt(peerId, partition, there),
+      );
   }
-}
 
-/** Yields the root and watermarks of each partition on a live peer, fetched page by page. */
-export async function* summariesOf(
-  peers: Pick<Peers, 'connectionTo'>,
-  peerId: string,
-): AsyncGenerator<[partition: string, summary: ReplicaSummary], void, undefined> {
-  for (let after = ''; ;) {
-    const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
-    for (const { partition, ...summary } of roots) yield [partition, summary];
-    const last = roots.at(-1)?.partition;
-    // Names must ascend, so the loop also ends if a peer repeats a page.
-    if (last === undefined || last <= after || roots.length < PAGE) return;
-    after = last;
+  async #adopt(peerId: string, partition: string, there: ReplicaSummary): Promise<void> {
+    const here = replicaSummary(this.#store, partition);
+    const hasOtherRetries = there.retried.length > 0 && !equalBytes(here.retried, there.retried);
+    if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) return;
+    const { peer } = this.#peers.connectionTo(peerId).call;
+    const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;
+    await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
   }
 }

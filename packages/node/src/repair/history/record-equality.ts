@@ -4,43 +4,30 @@
  */
 import { NOTHING_SHARED } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
+import type { VerifiedTimes } from '../verification/verified-times.ts';
 import type { HealingRecorder } from './healing-recorder.ts';
 
-interface EqualityParts extends CommonParts<'store' | 'peers' | 'placement'> {
+interface EqualityParts extends CommonParts<'peers'> {
   readonly recovery: { readonly isInSync: boolean };
   readonly losses: { open(): readonly unknown[] };
-  readonly verifiedTimes: {
-    has(partition: string): boolean;
-    verifiedAtMs(partition: string): number | undefined;
-  };
+  readonly verifiedTimes: Pick<VerifiedTimes, 'refreshSteps' | 'oldestWith'>;
 }
 
 export function recordEquality(
   recorder: HealingRecorder,
-  { store, peers, placement, recovery, losses, verifiedTimes }: EqualityParts,
+  { peers, recovery, losses, verifiedTimes }: EqualityParts,
 ): void {
-  // A recovering store does not yet know which partitions it shares.
-  if (!recovery.isInSync) return;
+  // A recovering store does not yet know which partitions it shares, and a new replica has no verified times yet.
+  if (!recovery.isInSync || peers.view.isJoint) return;
   const unverified = recorder.log.unverified().filter(([node]) => peers.isAlive(node));
   // Record nothing while a data loss is open: replicas that have lost the same records also compare as equal.
   if (unverified.length === 0 || losses.open().length > 0) return;
-  const held = store
-    .summaries()
-    .filter(({ partition, records }) => records > 0 || verifiedTimes.has(partition))
-    .toArray();
+  // A long backlog takes several calls.
+  if (verifiedTimes.refreshSteps().next().done !== true) return;
   for (const [node, afterMs] of unverified) {
-    const shared = held.filter(({ partition }) => {
-      const replicas = placement.replicaSet(partition);
-      return replicas.length > 1 && replicas.includes(node) && replicas.includes(peers.self);
-    });
-    const equalMs = shared.reduce(
-      (oldest, { partition }) => Math.min(oldest, verifiedTimes.verifiedAtMs(partition) ?? 0),
-      recorder.nowMs,
-    );
-    if (Math.floor(equalMs) > afterMs)
-      recorder.event(
-        { kind: 'replicas-equal', node, reason: shared.length === 0 ? NOTHING_SHARED : undefined },
-        Math.floor(equalMs),
-      );
+    const oldestMs = verifiedTimes.oldestWith(node);
+    const equalMs = Math.floor(Math.min(oldestMs, recorder.nowMs));
+    const reason = Number.isFinite(oldestMs) ? undefined : NOTHING_SHARED;
+    if (equalMs > afterMs) recorder.event({ kind: 'replicas-equal', node, reason }, equalMs);
   }
 }

@@ -42,10 +42,13 @@ export interface ReplicaRecoveryOptions
 /** Queues a job on this node that compares a partition with these peers. */
 type QueueSession = (partition: string, nodes: string[]) => Promise<unknown>;
 
+type PendingPartitions = Pick<RecoveryStatus, 'partitions' | 'first'>;
+
 const BEAT_MS = 250;
 /** The maximum number of sessions queued at a time. */
 const SESSIONS_MAX = 2048;
 const NAMES_SHOWN_MAX = 10;
+const KEPT_MS_PER_THOUSAND = 200;
 
 const FOUNDING_ADVICE = 'start all its peers, or remove from peers any that is gone for good';
 
@@ -63,6 +66,7 @@ export class ReplicaRecovery {
   #isQueueing = false;
   #isClosed = false;
   #hasFounded = false;
+  #pending: { readonly counted: PendingPartitions; readonly untilMs: number } | undefined;
   /** The last state that was logged, to avoid repeating it. */
   #lastLogged = '';
 
@@ -253,21 +257,31 @@ export class ReplicaRecovery {
   /** The progress of recovery; undefined if this node is in sync on all partitions. */
   status(): RecoveryStatus | undefined {
     if (this.#state.isInSync) return undefined;
-    const { store, placement, peers } = this.#options;
-    const known = new Set(store.summaries().map(({ partition }) => partition));
-    for (const partition of this.#state.open) known.add(partition);
-    const names = [...known]
-      .filter((partition) => placement.replicaSet(partition).includes(peers.self))
-      .filter((partition) => !this.#state.isInSyncOn(partition))
-      .sort();
+    const { peers } = this.#options;
     const { missing } = this.#state;
     return {
-      partitions: names.length,
-      first: names.slice(0, NAMES_SHOWN_MAX),
+      ...this.#pendingPartitions(),
       // A store that has caught up still needs every peer's catalog ballots and access tokens.
       waitsFor: missing.length > 0 ? [...missing] : this.#others.filter((nodeId) => !peers.canStore(nodeId)),
       ...(this.absentFounders.length > 0 && { isFounding: true }),
     };
+  }
+
+  /** The partitions that are not in sync. A count of thousands is kept for a while, because many callers poll it. */
+  #pendingPartitions(): PendingPartitions {
+    const { store, placement, peers } = this.#options;
+    const nowMs = this.#runtime.now();
+    if (this.#pending !== undefined && nowMs < this.#pending.untilMs) return this.#pending.counted;
+    const { open, comparedTo: after } = this.#state;
+    const known = new Set(open);
+    if (after !== undefined) for (const { partition } of store.summaries({ after })) known.add(partition);
+    const names = [...known]
+      .filter((partition) => placement.replicaSet(partition).includes(peers.self))
+      .filter((partition) => !this.#state.isInSyncOn(partition))
+      .sort();
+    const counted = { partitions: names.length, first: names.slice(0, NAMES_SHOWN_MAX) };
+    this.#pending = { counted, untilMs: nowMs + Math.floor(known.size / 1000) * KEPT_MS_PER_THOUSAND };
+    return counted;
   }
 
   /**

@@ -25,7 +25,7 @@ import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PeerCalls } from '../../peers/peer-heartbeats.ts';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.ts';
 import type { ReplicaProblem } from '../../protocol/verification-messages.ts';
-import { summariesOf } from '../anti-entropy/watermark-sync.ts';
+import { summariesOf } from '../anti-entropy/partition-differences.ts';
 
 export type ReaderParts = CommonParts<'runtime' | 'log' | 'store' | 'peers'>;
 
@@ -90,6 +90,18 @@ export class ReplicaReaders {
     const { store, peers } = this.#parts;
     if (node === peers.self) return new Map(store.summaries().map((one) => [one.partition, one]));
     return new Map(await Array.fromAsync(summariesOf(peers, node)));
+  }
+
+  /** The summaries of up to `limit` partitions, in name order. */
+  async summariesAfter(
+    node: string,
+    page: { after: string; limit: number },
+  ): Promise<Map<string, ReplicaSummary>> {
+    const { roots = this.#parts.store.summaries(page).take(page.limit).toArray() } =
+      (await this.remote(node)?.roots.query(page)) ?? {};
+    if (roots.some(({ partition }) => partition <= page.after))
+      throw new MendlogError('MALFORMED', `${node} repeats its partitions`);
+    return new Map(roots.map((one) => [one.partition, one]));
   }
 
   async summaries(node: string, names: readonly string[]): Promise<Map<string, ReplicaSummary>> {

@@ -5,6 +5,7 @@
 
 import { chunksOf, LIMITS, type Store } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
+import { runCooperatively } from '../../common/run-cooperatively.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import { VERIFIED_TIMES_PER_PAGE } from '../../protocol/peer-calls/repair-calls.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
@@ -32,11 +33,10 @@ export interface ReportExchangeParts
   readonly recovery: { readonly isInSync: boolean };
 }
 
-interface Verified {
-  /** The monotonic time as of which the replicas were equal. */
-  readonly equalMs: number;
-  readonly equal: readonly string[];
-  readonly doubted: readonly string[];
+export interface Verified {
+  readonly partitions: readonly string[];
+  /** The monotonic time as of which the replicas were equal, or undefined if they were not. */
+  readonly equalMs: number | undefined;
 }
 
 /** With this many corrupt partitions, the whole node counts as corrupt. */
@@ -89,27 +89,27 @@ export class ReportExchange {
   /** Updates this node's verified times with what the background comparisons and scrubs of all replicas have found. */
   async poll(): Promise<void> {
     const { runtime, peers, verifiedTimes } = this.#parts;
-    verifiedTimes.refresh();
+    await runCooperatively(runtime, verifiedTimes.refreshSteps());
     const nodes = [...verifiedTimes.nodes()].filter((node) => peers.isAlive(node));
     const askedMs = runtime.now();
     verifiedTimes.learn(await this.reports(new ReplicaReaders(this.#parts, LOCAL_CALLER), nodes), askedMs);
   }
 
   /** Tells the replicas what a verification has found. */
-  async publish(readers: ReplicaReaders, { equalMs, equal, doubted }: Verified): Promise<void> {
+  async publish(readers: ReplicaReaders, results: readonly Verified[]): Promise<void> {
     const { runtime, clocks, peers, placement, verifiedTimes } = this.#parts;
     await readers.fromEach(peers.nodeIds, async (node) => {
-      for (const names of [equal, doubted]) {
+      for (const { partitions: names, equalMs } of results) {
         const held = names.filter((name) => placement.oldReplicas(name).includes(node));
         for (const partitions of chunksOf(held, LIMITS.batchGroupsMax)) {
           const result = {
             partitions,
-            isEqual: names === equal,
-            ageMs: runtime.now() - equalMs,
+            isEqual: equalMs !== undefined,
+            ageMs: equalMs === undefined ? 0 : runtime.now() - equalMs,
             sentAtMs: clocks.commonMs() + clocks.reportsAheadMs(node),
           };
           if (node === peers.self) verifiedTimes.verified(result);
-          else await readers.remote(node)?.verified.mutate(result);
+          await (readers.remote(node)?.verified.mutate(result) ?? runtime.nextIteration());
         }
       }
     });

@@ -17,37 +17,23 @@
 import { type CatalogEntry, COMMON_TIME_TOLERANCE_MS } from '@mendlog/core/cluster';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { PartitionVerification, VerificationReport } from '../../protocol/verification-messages.ts';
-import type { ChangedPartitions } from '../anti-entropy/changed-partitions.ts';
+import type { Backlog, ChangedPartitions } from '../anti-entropy/changed-partitions.ts';
+import { type CohortState, Cohorts, type Entry } from './cohorts.ts';
 
 export interface VerificationCatalog {
-  readonly digest: Uint8Array;
   exists(partition: string): boolean;
   existing(): CatalogEntry[];
   entry(partition: string): CatalogEntry | undefined;
+  onCommitted(listener: (partition: string) => void): void;
 }
 
 export interface VerifiedTimesParts
-  extends CommonParts<'self' | 'runtime' | 'store' | 'placement' | 'clocks'> {
+  extends CommonParts<'self' | 'runtime' | 'store' | 'placement' | 'clocks' | 'view'> {
   readonly catalog: VerificationCatalog;
   readonly changedPartitions: ChangedPartitions;
-  readonly view: { readonly epoch: number };
 }
 
-interface SavedEntry {
-  readonly partition: string;
-  readonly replicas: readonly string[];
-  /** The partition's floor in the catalog, which rises when the partition is dropped. */
-  readonly floor: number;
-  /** When this node first saw the partition with these replicas. */
-  sinceMs: number;
-  verifiedAtMs: number;
-}
-
-interface Entry extends SavedEntry {
-  /** The monotonic time since which nothing has cast doubt on the partition. */
-  clearSinceMs?: number | undefined;
-  isConfirmed?: boolean;
-}
+type SavedEntry = Omit<Entry, 'cohort'> & Pick<CohortState, 'replicas' | 'verifiedAtMs'>;
 
 export interface SavedVerifiedTimes {
   readonly partitions: readonly SavedEntry[];
@@ -67,92 +53,98 @@ const CURRENT_MS = 20_000;
 
 export class VerifiedTimes {
   readonly #parts: VerifiedTimesParts;
-  /** The entries by partition. Read them through `#entries`, which first applies the deferred confirmation. */
-  #stored = new Map<string, Entry>();
-  /** While all entries are confirmed, one entry for each set of replicas. An idle poll then looks only at these. */
-  #samples: readonly Entry[] | undefined;
-  /** The last poll's confirmation of all entries, if it has not been written to them. */
-  #deferred: (() => void) | undefined;
+  readonly #cohorts = new Cohorts();
+  readonly #backlog: Backlog;
   /** No stored time is later than this. */
-  #latestMs = Number.POSITIVE_INFINITY;
+  #latestMs = 0;
   #scrubs = new Map<string, number>();
-  #restored: readonly SavedEntry[] = [];
-  /** Identifies the state of the store, the catalog and the members for which the entries were last made. */
-  #madeFor = '';
-  #nodes: ReadonlySet<string> | undefined;
+  /** The times that were restored, until the clock's first correction. */
+  readonly #restored = new Set<number>();
 
   constructor(parts: VerifiedTimesParts) {
+    const { clocks, catalog, view, changedPartitions } = parts;
     this.#parts = parts;
-    parts.clocks.onFirstCorrection((byMs) => this.#correct(byMs));
+    this.#backlog = changedPartitions.follow();
+    const addCreated = (): void => {
+      for (const { partition } of catalog.existing()) this.#backlog.add(partition);
+    };
+    addCreated();
+    view.onChange(addCreated);
+    catalog.onCommitted(this.#backlog.add);
+    clocks.onFirstCorrection((byMs) => this.#correct(byMs));
   }
 
-  get #entries(): Map<string, Entry> {
-    this.#deferred?.();
-    this.#deferred = undefined;
-    return this.#stored;
-  }
-
-  #replaceEntries(entries: Map<string, Entry>): void {
-    this.#stored = entries;
-    this.#nodes = this.#samples = this.#deferred = undefined;
-    this.#latestMs = Number.POSITIVE_INFINITY;
+  /** The number of partitions. */
+  get size(): number {
+    return this.#cohorts.entries.size;
   }
 
   get saved(): SavedVerifiedTimes {
-    const partitions = [...this.#entries.values()].map(
-      ({ clearSinceMs: _, isConfirmed: __, ...saved }) => saved,
-    );
+    const partitions = Array.from(this.#cohorts.entries.values(), ({ partition, floor, sinceMs, cohort }) => {
+      const { replicas, verifiedAtMs } = cohort.state;
+      return { partition, replicas, floor, sinceMs, verifiedAtMs };
+    });
     const nodes = this.nodes();
     return { partitions, scrubs: [...this.#scrubs].filter(([node]) => nodes.has(node)) };
   }
 
   restore({ partitions, scrubs }: SavedVerifiedTimes): void {
-    this.#replaceEntries(new Map(partitions.map((entry) => [entry.partition, { ...entry }])));
+    const isUncorrected = this.#parts.clocks.correctionMs === undefined;
+    for (const entry of partitions) {
+      const { partition, replicas, sinceMs, verifiedAtMs } = entry;
+      this.#cohorts.put(entry, { replicas, verifiedAtMs, isConfirmed: false });
+      this.#backlog.add(partition);
+      this.#latestMs = Math.max(this.#latestMs, sinceMs, verifiedAtMs);
+      if (isUncorrected) this.#restored.add(sinceMs).add(verifiedAtMs);
+    }
     this.#scrubs = new Map(scrubs);
-    this.#madeFor = '';
-    if (this.#parts.clocks.correctionMs === undefined) this.#restored = partitions;
+    this.#latestMs = Math.max(this.#latestMs, ...this.#scrubs.values());
   }
 
-  /** Updates the entries for partitions that have appeared, moved or been dropped. */
-  refresh(): void {
-    const { clocks, catalog, changedPartitions, view } = this.#parts;
-    const state = `${changedPartitions.changedSince(Number.POSITIVE_INFINITY).revision} ${view.epoch} ${catalog.digest}`;
-    if (state !== this.#madeFor) this.#makeEntries();
-    this.#madeFor = state;
+  /** Updates the entries for partitions that have appeared, moved or been dropped. It yields if there are many. */
+  *refreshSteps(): Generator<void, void> {
+    const { clocks } = this.#parts;
+    yield* this.#backlog.steps((partitions) => {
+      const nowMs = this.#nowMs();
+      for (const partition of partitions) this.#refreshOne(partition, nowMs);
+    });
     if (clocks.correctionMs !== undefined) this.#forgetFuture(clocks.commonMs());
   }
 
-  #makeEntries(): void {
-    const { self, clocks, store, placement, catalog, changedPartitions } = this.#parts;
-    const held = changedPartitions
-      .changedSince(0)
-      .partitions.filter((name) => store.head(name) > store.trimmedTo(name));
-    const entries = new Map<string, Entry>();
-    const sinceMs = clocks.commonMs();
-    for (const partition of held.concat(catalog.existing().map((entry) => entry.partition))) {
-      const replicas = placement.oldReplicas(partition);
-      if (!replicas.includes(self)) continue;
-      const floor = catalog.entry(partition)?.floor ?? 0;
-      const known = this.#entries.get(partition);
-      const isSame = known && floor <= known.floor && replicas.every((node) => known.replicas.includes(node));
-      if (!isSame) entries.set(partition, { partition, replicas, floor, sinceMs, verifiedAtMs: 0 });
-      else entries.set(partition, known.replicas === replicas ? known : { ...known, replicas });
-    }
-    this.#replaceEntries(entries);
+  #refresh(): void {
+    Array.from(this.refreshSteps());
+  }
+
+  #refreshOne(partition: string, nowMs: number): void {
+    const { self, store, placement, catalog } = this.#parts;
+    const { head = 0, trimmedTo = 0 } = store.summary(partition) ?? {};
+    const replicas = head > trimmedTo || catalog.exists(partition) ? placement.oldReplicas(partition) : [];
+    const floor = catalog.entry(partition)?.floor ?? 0;
+    const known = this.#cohorts.entries.get(partition);
+    const before = known?.cohort.state.replicas ?? [];
+    if (!replicas.includes(self)) this.#cohorts.delete(partition);
+    else if (known === undefined || floor > known.floor || !replicas.every((node) => before.includes(node)))
+      this.#cohorts.put(
+        { partition, floor, sinceMs: nowMs },
+        { replicas, verifiedAtMs: 0, isConfirmed: false },
+      );
+    else if (replicas.length < before.length) this.#cohorts.put(known, { ...known.cohort.state, replicas });
   }
 
   /** The replicas of this node's partitions. */
   nodes(): ReadonlySet<string> {
-    this.#nodes ??= new Set([...new Set([...this.#entries.values()].map(({ replicas }) => replicas))].flat());
-    return this.#nodes;
-  }
-
-  has(partition: string): boolean {
-    return this.#entries.has(partition);
+    return new Set(this.#cohorts.states.flatMap(({ replicas }) => replicas));
   }
 
   verifiedAtMs(partition: string): number | undefined {
-    return this.#entries.get(partition)?.verifiedAtMs || undefined;
+    return this.#cohorts.entries.get(partition)?.cohort.state.verifiedAtMs || undefined;
+  }
+
+  /** The oldest verified time of the replicated partitions that are also on a node. Infinity if there are none. */
+  oldestWith(node: string): number {
+    return this.#cohorts.states
+      .filter(({ replicas }) => replicas.length > 1 && replicas.includes(node))
+      .reduce((oldestMs, { verifiedAtMs }) => Math.min(oldestMs, verifiedAtMs), Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -160,11 +152,11 @@ export class VerifiedTimes {
    * never was counts from when it appeared.
    */
   oldestAgeMs(kind: 'verified' | 'scrubbed'): number {
-    const timeOf = (entry: Entry) => (kind === 'verified' ? entry.verifiedAtMs : this.#scrubbedAtMs(entry));
     const nowMs = this.#parts.clocks.commonMs();
-    return this.#entries
-      .values()
-      .reduce((ageMs, entry) => Math.max(ageMs, nowMs - (timeOf(entry) || entry.sinceMs)), 0);
+    return this.#cohorts.oldest().reduce((ageMs, [state, sinceMs]) => {
+      const timeMs = kind === 'verified' ? state.verifiedAtMs : this.#scrubbedAtMs(state, sinceMs);
+      return Math.max(ageMs, nowMs - (timeMs || sinceMs));
+    }, 0);
   }
 
   lastScrubOn(node: string): number {
@@ -173,17 +165,17 @@ export class VerifiedTimes {
 
   /** A page of the partitions' verification results, in name order. */
   page({ from, limit }: { readonly from: string; readonly limit: number }): PartitionVerification[] {
-    this.refresh();
+    this.#refresh();
+    const { entries } = this.#cohorts;
     const nowMs = this.#parts.clocks.commonMs();
-    return [...this.#entries.values()]
-      .filter(({ partition }) => partition >= from)
-      .sort((a, b) => (a.partition < b.partition ? -1 : 1))
+    return [entries.get(from) ?? [], entries.within({ after: from }).take(limit).toArray()]
+      .flat()
       .slice(0, limit)
-      .map((entry) => ({
-        partition: entry.partition,
-        verifiedAtMs: entry.verifiedAtMs,
-        scrubbedAtMs: this.#scrubbedAtMs(entry),
-        isCurrent: entry.isConfirmed === true && nowMs - entry.verifiedAtMs < CURRENT_MS,
+      .map(({ partition, sinceMs, cohort: { state } }) => ({
+        partition,
+        verifiedAtMs: state.verifiedAtMs,
+        scrubbedAtMs: this.#scrubbedAtMs(state, sinceMs),
+        isCurrent: state.isConfirmed && nowMs - state.verifiedAtMs < CURRENT_MS,
       }));
   }
 
@@ -192,79 +184,68 @@ export class VerifiedTimes {
    * result look more recent than it is.
    */
   verified({ partitions, isEqual, ageMs, sentAtMs }: VerificationResult): void {
-    this.refresh();
-    const commonMs = this.#parts.clocks.commonMs();
-    this.#latestMs = Math.max(this.#latestMs, commonMs);
-    this.#samples = undefined;
-    for (const entry of partitions.flatMap((partition) => this.#entries.get(partition) ?? [])) {
-      if (isEqual) confirm(entry, commonMs, ageMs + Math.max(0, commonMs - sentAtMs));
-      else doubt(entry);
-    }
+    this.#refresh();
+    const commonMs = this.#nowMs();
+    const confirm = (state: CohortState) =>
+      confirmed(state, commonMs, ageMs + Math.max(0, commonMs - sentAtMs));
+    this.#cohorts.change(partitions, isEqual ? confirm : doubted);
   }
 
   /** Takes the reports of the nodes that responded to a request at the monotonic time `askedMs`. */
   learn(reports: ReadonlyMap<string, VerificationReport>, askedMs: number): void {
     const { runtime, clocks } = this.#parts;
-    const [nowMs, commonMs] = [runtime.now(), clocks.commonMs()];
-    this.#latestMs = Math.max(this.#latestMs, commonMs);
-    const excepted = new Map<string, Set<string>>();
+    const [nowMs, commonMs] = [runtime.now(), this.#nowMs()];
+    const named = new Set<string>();
     for (const [node, { scrubbedAtMs, corrupt, matched }] of reports) {
       this.#scrubs.set(
         node,
         pastOrNever(scrubbedAtMs && scrubbedAtMs - clocks.reportsAheadMs(node), commonMs),
       );
-      excepted.set(node, new Set(corrupt.concat(matched?.behind ?? [])));
+      const replicasOf = (partition: string) =>
+        this.#cohorts.entries.get(partition)?.cohort.state.replicas ?? [];
+      const behind = matched?.behind.filter((partition) => replicasOf(partition).length > 1) ?? [];
+      for (const partition of corrupt.concat(behind))
+        if (replicasOf(partition).includes(node)) named.add(partition);
     }
-    const ageOn = (node: string, { partition, replicas }: Entry): number => {
+    const ageOn = (node: string, replicas: readonly string[]): number => {
       const report = reports.get(node);
       if (!report || report.problem) return Number.POSITIVE_INFINITY;
-      if (replicas.length === 1 && !report.corrupt.includes(partition)) return 0;
+      if (replicas.length === 1) return 0;
       const { matched } = report;
       const coversAll = matched !== undefined && replicas.every((other) => matched.nodes.includes(other));
-      return coversAll && !excepted.get(node)?.has(partition) ? matched.ageMs : Number.POSITIVE_INFINITY;
+      return coversAll ? matched.ageMs : Number.POSITIVE_INFINITY;
     };
-    // Partitions with the same replicas have the same age, unless a report names them.
-    const named = new Set([...excepted.values()].flatMap((partitions) => [...partitions]));
-    const ages = new Map<Entry | Entry['replicas'], number>();
-    const ageOf = (entry: Entry): number => {
-      const key = named.has(entry.partition) ? entry : entry.replicas;
-      if (!ages.has(key)) ages.set(key, Math.max(...entry.replicas.map((node) => ageOn(node, entry))));
-      return ages.get(key) as number;
-    };
-    const update = (entries: Iterable<Entry>): void => {
-      for (const entry of entries) {
-        // @mutation verified-without-reports
-        const asOfMs = askedMs - ageOf(entry);
-        if (!Number.isFinite(asOfMs)) doubt(entry);
-        else if (entry.clearSinceMs === undefined) entry.clearSinceMs = nowMs;
-        // Ignore a match from before the partition became clear, since the replicas may still have differed then.
-        else if (asOfMs >= entry.clearSinceMs) confirm(entry, commonMs, nowMs - asOfMs);
-      }
-    };
-    if (named.size === 0 && this.#samples?.every((entry) => Number.isFinite(ageOf(entry)))) {
-      this.#deferred = () => update(this.#stored.values());
-      return;
-    }
-    const entries = [...this.#entries.values()];
-    update(entries);
-    const areConfirmed = entries.every(
-      ({ isConfirmed, clearSinceMs }) => isConfirmed && clearSinceMs !== undefined,
-    );
-    this.#samples = areConfirmed
-      ? [...new Map(entries.map((entry) => [entry.replicas, entry])).values()]
-      : undefined;
+    // A doubted partition can only become clear below, so these keep their verified times.
+    this.#cohorts.change(named, doubted);
+    this.#cohorts.changeAll((state) => {
+      const { replicas, clearSinceMs } = state;
+      // @mutation verified-without-reports
+      const asOfMs = askedMs - Math.max(...replicas.map((node) => ageOn(node, replicas)));
+      if (!Number.isFinite(asOfMs)) return doubted(state);
+      if (clearSinceMs === undefined) return { ...state, clearSinceMs: nowMs };
+      // Ignore a match from before the partition became clear, since the replicas may still have differed then.
+      if (asOfMs < clearSinceMs) return state;
+      // From now on such a match is older than the verified time, so cohorts need not differ in when they became clear.
+      return { ...confirmed(state, commonMs, nowMs - asOfMs), clearSinceMs: Number.NEGATIVE_INFINITY };
+    });
+    this.#cohorts.change(named, doubted);
+  }
+
+  /** Reads the clock for a time that is to be stored. */
+  #nowMs(): number {
+    const nowMs = this.#parts.clocks.commonMs();
+    this.#latestMs = Math.max(this.#latestMs, nowMs);
+    return nowMs;
   }
 
   /**
    * Shifts the times that this process recorded before its clock was first corrected. Restored times stay as they are.
    */
   #correct(byMs: number): void {
-    const restored = new Map(this.#restored.map((entry) => [entry.partition, entry]));
-    this.#restored = [];
-    this.#latestMs = Number.POSITIVE_INFINITY;
-    for (const entry of this.#entries.values())
-      for (const time of ['sinceMs', 'verifiedAtMs'] as const)
-        if (entry[time] > 0 && entry[time] !== restored.get(entry.partition)?.[time]) entry[time] += byMs;
+    const shifted = (timeMs: number) => (timeMs > 0 && !this.#restored.has(timeMs) ? timeMs + byMs : timeMs);
+    if (byMs !== 0) this.#changeTimes(shifted, shifted);
+    this.#restored.clear();
+    this.#latestMs += Math.max(0, byMs);
   }
 
   /**
@@ -275,13 +256,21 @@ export class VerifiedTimes {
     if (nowMs >= this.#latestMs) return;
     this.#latestMs = nowMs;
     for (const [node, timeMs] of this.#scrubs) this.#scrubs.set(node, pastOrNever(timeMs, nowMs));
-    for (const entry of this.#entries.values()) {
-      entry.sinceMs = Math.min(entry.sinceMs, nowMs);
-      entry.verifiedAtMs = pastOrNever(entry.verifiedAtMs, nowMs);
-    }
+    this.#changeTimes(
+      (sinceMs) => Math.min(sinceMs, nowMs),
+      (verifiedAtMs) => pastOrNever(verifiedAtMs, nowMs),
+    );
   }
 
-  #scrubbedAtMs({ replicas, sinceMs }: Entry): number {
+  #changeTimes(since: (timeMs: number) => number, verifiedAt: (timeMs: number) => number): void {
+    for (const entry of this.#cohorts.entries.values()) {
+      const sinceMs = since(entry.sinceMs);
+      if (sinceMs !== entry.sinceMs) this.#cohorts.put({ ...entry, sinceMs }, entry.cohort.state);
+    }
+    this.#cohorts.changeAll((state) => ({ ...state, verifiedAtMs: verifiedAt(state.verifiedAtMs) }));
+  }
+
+  #scrubbedAtMs({ replicas }: CohortState, sinceMs: number): number {
     const oldestMs = Math.min(...replicas.map((node) => this.lastScrubOn(node)));
     return oldestMs >= sinceMs ? oldestMs : 0;
   }
@@ -292,12 +281,11 @@ export function pastOrNever(timeMs: number, nowMs: number): number {
   return timeMs > nowMs + 2 * COMMON_TIME_TOLERANCE_MS ? 0 : Math.min(timeMs, nowMs);
 }
 
-function confirm(entry: Entry, commonMs: number, ageMs: number): void {
-  entry.verifiedAtMs = Math.max(pastOrNever(entry.verifiedAtMs, commonMs), Math.floor(commonMs - ageMs));
-  entry.isConfirmed = true;
+function confirmed(state: CohortState, commonMs: number, ageMs: number): CohortState {
+  const verifiedAtMs = Math.max(pastOrNever(state.verifiedAtMs, commonMs), Math.floor(commonMs - ageMs));
+  return { ...state, verifiedAtMs, isConfirmed: true };
 }
 
-function doubt(entry: Entry): void {
-  entry.clearSinceMs = undefined;
-  entry.isConfirmed = false;
+function doubted(state: CohortState): CohortState {
+  return { ...state, clearSinceMs: undefined, isConfirmed: false };
 }

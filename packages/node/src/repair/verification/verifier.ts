@@ -1,8 +1,16 @@
 /** Compares all replicas of some or all partitions on request, from any node, without repairing them. */
-import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowCount } from '@mendlog/core';
+import {
+  chunksOf,
+  compareVersions,
+  forEachConcurrently,
+  formatVersion,
+  LIMITS,
+  MendlogError,
+  rowCount,
+} from '@mendlog/core';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import type { Caller } from '@mendlog/core/quorum';
-import { versionsInGap } from '@mendlog/core/repair';
+import { type ReplicaSummary, versionsInGap } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { Loss } from '../../protocol/loss-messages.ts';
 import type { ReplicaProblem, Verification } from '../../protocol/verification-messages.ts';
@@ -11,7 +19,7 @@ import { type Effort, findGaps, summariesFor } from './find-gaps.ts';
 import { OutdatedRecords } from './outdated-records.ts';
 import { PartitionCheck } from './partition-check.ts';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.ts';
-import type { ReportExchange } from './report-exchange.ts';
+import type { ReportExchange, Verified } from './report-exchange.ts';
 import type { VerificationCatalog } from './verified-times.ts';
 
 export interface VerifierParts
@@ -42,15 +50,19 @@ type Finding = Verification['partitions'][number];
 interface Pass {
   readonly losses: Loss[];
   readonly findings: Finding[];
-  readonly equal: readonly string[];
+  /** The equal partitions, page by page, except for those in `undated`. */
+  readonly equal: Verified[];
+  /** The partitions that were found equal, but whose comparison was not brief. */
+  readonly undated: string[];
   readonly problemOf: (node: string) => ReplicaProblem | undefined;
 }
 
 /**
- * The longest pass that needs no second pass to confirm it. Anything that a replica misses during so short a pass
+ * The longest comparison that needs no second pass to confirm it. Anything that a replica misses during so short a time
  * counts as a write in flight.
  */
-const BRIEF_PASS_MS = 500;
+const BRIEF_MS = 500;
+const PAGE_PARTITIONS = LIMITS.batchGroupsMax;
 /** The most differing segments per partition in which missing records are counted exactly. */
 export const SEGMENTS_MAX = 4096;
 const LOOKUPS_MAX = 16;
@@ -128,7 +140,8 @@ export class Verifier {
     const [startedMs, startedAt] = [runtime.now(), new Date(clocks.commonMs()).toISOString()];
     const readers = new ReplicaReaders(this.#parts, caller);
     const nodeIds = this.nodesOf(selection);
-    const { findings, equal, problemOf, losses, equalMs } = await this.#datedPass(readers, selection);
+    const { findings, problemOf, losses, equal: dated } = await this.#datedPass(readers, selection);
+    const equal = dated.flatMap(({ partitions }) => partitions);
     peers.view.expect(epoch);
     if (selection.partitionId !== undefined && equal.length + findings.length + losses.length === 0)
       throw new MendlogError('NOT_FOUND', `there is no partition ${selection.partitionId}`);
@@ -136,11 +149,8 @@ export class Verifier {
       const problem = problemOf(node);
       return problem === undefined ? [] : { node, problem };
     });
-    await reportExchange.publish(readers, {
-      equalMs,
-      equal,
-      doubted: findings.map((one) => one.partitionId),
-    });
+    const doubted = { partitions: findings.map((one) => one.partitionId), equalMs: undefined };
+    await reportExchange.publish(readers, [...dated, doubted]);
     findings.sort((a, b) => missingIn(b) - missingIn(a) || (a.partitionId < b.partitionId ? -1 : 1));
     return {
       // A node that does not respond may hold partitions that no other node knows.
@@ -157,26 +167,28 @@ export class Verifier {
   }
 
   /**
-   * Compares the replicas, and adds the time as of which they were equal. That is the end of the pass, since a repair
-   * may have finished during it. A long pass does not cover what was written meanwhile, so a second one confirms it.
+   * Compares the replicas, and adds the time as of which they were equal. That is the end of a comparison, since a repair
+   * may have finished during it. A long one does not cover what was written meanwhile, so a second pass confirms it.
    */
-  async #datedPass(readers: ReplicaReaders, selection: Selection): Promise<Pass & { equalMs: number }> {
+  async #datedPass(readers: ReplicaReaders, selection: Selection): Promise<Omit<Pass, 'undated'>> {
     const { runtime } = this.#parts;
     const startedMs = runtime.now();
     const first = await this.#pass(readers, selection);
     const equalMs = runtime.now();
-    if (equalMs - startedMs <= BRIEF_PASS_MS || first.equal.length === 0) return { ...first, equalMs };
-    const equal = new Set(first.equal);
-    const second = await this.#pass(readers, { ...selection, includes: (name) => equal.has(name) });
-    return { ...second, losses: first.losses, findings: first.findings.concat(second.findings), equalMs };
+    if (equalMs - startedMs <= BRIEF_MS || first.undated.length === 0)
+      return { ...first, equal: [...first.equal, { partitions: first.undated, equalMs }] };
+    const second = await this.#pass(readers, selection, first.undated);
+    return {
+      ...second,
+      losses: first.losses,
+      findings: first.findings.concat(second.findings),
+      equal: [...first.equal, ...second.equal, { partitions: second.undated, equalMs }],
+    };
   }
 
-  async #pass(readers: ReplicaReaders, selection: Selection): Promise<Pass> {
-    const { catalog, reportExchange, writeTimeoutMs } = this.#parts;
-    const [checks, reports] = await Promise.all([
-      this.#checksOf(readers, selection),
-      reportExchange.reports(readers, this.nodesOf(selection)),
-    ]);
+  async #pass(readers: ReplicaReaders, selection: Selection, names?: readonly string[]): Promise<Pass> {
+    const { runtime, catalog, reportExchange, writeTimeoutMs } = this.#parts;
+    const reports = await reportExchange.reports(readers, this.nodesOf(selection));
     const corrupt = new Map([...reports].map(([node, report]) => [node, new Set(report.corrupt)]));
     const problemOf = (node: string) =>
       readers.failed.get(node) ??
@@ -186,19 +198,37 @@ export class Verifier {
       (loss) => lossWithin(loss, (name) => (selection.includes(name) ? name : undefined)) ?? [],
     );
 
-    const findings: Finding[] = [];
-    const equal: string[] = [];
+    const pass: Pass = { findings: [], equal: [], undated: [], problemOf, losses };
     const pausesMs = [20, 80, 400, Math.min(writeTimeoutMs, LAST_PAUSE_MS_MAX)];
-    for await (const check of this.#compared(readers, checks, pausesMs)) {
-      const finding = findingOf(
-        check,
-        (node) => problemOf(node) ?? (corrupt.get(node)?.has(check.partition) ? 'corrupt' : undefined),
+    /** Adds the findings of these checks to the pass, and the other partitions to `equal`. */
+    const judge = async (checks: readonly PartitionCheck[], equal: string[]): Promise<void> => {
+      for await (const check of this.#compared(readers, checks, pausesMs)) {
+        const finding = findingOf(
+          check,
+          (node) => problemOf(node) ?? (corrupt.get(node)?.has(check.partition) ? 'corrupt' : undefined),
+        );
+        if (missingIn(finding) > 0 || isUncompared(finding)) pass.findings.push(finding);
+        else if (catalog.exists(check.partition) || finding.replicas.some(({ records }) => records !== 0))
+          equal.push(check.partition);
+      }
+    };
+    // Differing roots are compared last and together, since that takes pauses.
+    const differing: PartitionCheck[] = [];
+    let askedMs = runtime.now();
+    for await (const checks of this.#pagesOf(readers, selection, names)) {
+      const page = { partitions: [], equalMs: runtime.now() };
+      const { true: same = [], false: others = [] } = Object.groupBy(
+        checks,
+        (one) => `${one.hasEqualRoots}` as const,
       );
-      if (missingIn(finding) > 0 || isUncompared(finding)) findings.push(finding);
-      else if (catalog.exists(check.partition) || finding.replicas.some(({ records }) => records !== 0))
-        equal.push(check.partition);
+      for (const check of others) differing.push(check);
+      pass.equal.push(page);
+      await judge(same, page.equalMs - askedMs <= BRIEF_MS ? page.partitions : pass.undated);
+      await runtime.nextIteration();
+      askedMs = runtime.now();
     }
-    return { findings, equal, problemOf, losses };
+    await judge(differing, pass.undated);
+    return pass;
   }
 
   /**
@@ -211,19 +241,46 @@ export class Verifier {
   }
 
   async #checksOf(readers: ReplicaReaders, selection: Selection): Promise<PartitionCheck[]> {
+    return (await Array.fromAsync(this.#pagesOf(readers, selection))).flat();
+  }
+
+  /** Yields checks of the selected partitions, or of those among `names`. A page has summaries from one round trip. */
+  async *#pagesOf(
+    readers: ReplicaReaders,
+    selection: Selection,
+    names = selection.partitionId === undefined ? undefined : ([selection.partitionId] as readonly string[]),
+  ): AsyncGenerator<PartitionCheck[]> {
     const { catalog, placement } = this.#parts;
-    const { partitionId, includes } = selection;
-    const byNode = await readers.fromEach(this.nodesOf(selection), (node) =>
-      partitionId === undefined ? readers.allSummaries(node) : readers.summaries(node, [partitionId]),
-    );
-    const names = new Set(catalog.existing().map(({ partition }) => partition));
-    for (const summaries of byNode.values())
-      for (const [partition, { root }] of summaries) if (rowCount(root) > 0) names.add(partition);
-    return (partitionId === undefined ? [...names] : [partitionId]).filter(includes).map((partition) => {
-      const check = new PartitionCheck(partition, placement.oldReplicas(partition));
-      check.update(summariesFor(check, byNode));
-      return check;
-    });
+    const nodes = this.nodesOf(selection);
+    const checksOf = (partitions: string[], byNode: Map<string, Map<string, ReplicaSummary>>) =>
+      partitions.filter(selection.includes).map((partition) => {
+        const check = new PartitionCheck(partition, placement.oldReplicas(partition));
+        check.update(summariesFor(check, byNode));
+        return check;
+      });
+    for (const page of chunksOf(names ?? [], PAGE_PARTITIONS))
+      yield checksOf(page, await readers.fromEach(nodes, (node) => readers.summaries(node, page)));
+    if (names !== undefined) return;
+    const created = catalog
+      .existing()
+      .map(({ partition }) => partition)
+      .sort()
+      .reverse();
+    for (let after: string | undefined = ''; after !== undefined;) {
+      const request: { after: string; limit: number } = { after, limit: PAGE_PARTITIONS };
+      const byNode = await readers.fromEach(nodes, (node) => readers.summariesAfter(node, request));
+      // The page ends where the first of the full responses does.
+      const [last] = [...byNode.values()]
+        .flatMap((page) => [...page.keys()][PAGE_PARTITIONS - 1] ?? [])
+        .sort();
+      const isWithin = (partition: string): boolean => last === undefined || partition <= last;
+      const page = new Set(created.splice(created.findLastIndex((name) => !isWithin(name)) + 1));
+      for (const summaries of byNode.values())
+        for (const [partition, { root }] of summaries)
+          if (rowCount(root) > 0 && isWithin(partition)) page.add(partition);
+      yield checksOf([...page].sort(), byNode);
+      after = last;
+    }
   }
 
   /** Yields each check once it has ended, and then releases its gaps. */

@@ -6,6 +6,7 @@ import { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.ts';
 import { ChangedPartitions } from '../../repair/anti-entropy/changed-partitions.ts';
 import { CorruptionRepair } from '../../repair/anti-entropy/corruption-repair.ts';
 import { DivergenceDetector } from '../../repair/anti-entropy/divergence-detector.ts';
+import { PartitionDifferences } from '../../repair/anti-entropy/partition-differences.ts';
 import { PurgeAdoption } from '../../repair/anti-entropy/purge-adoption.ts';
 import { RepairPause } from '../../repair/anti-entropy/repair-pause.ts';
 import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.ts';
@@ -36,6 +37,7 @@ export interface RepairParts {
   readonly fingerprints: FingerprintSource | undefined;
   readonly detector: DivergenceDetector | undefined;
   readonly changedPartitions: ChangedPartitions;
+  readonly differences: PartitionDifferences;
   readonly watermarkSync: WatermarkSync;
   readonly corruptRecords: CorruptionRepair;
   readonly losses: LossRecorder;
@@ -61,8 +63,9 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   let isClosed = false;
   const copier = new RecordCopier({ ...parts, ...settings.healing, isClosed: () => isClosed });
   peers.onHeartbeat((_, { healingRate }) => healingRate && copier.intake.rate.adopt(healingRate));
-  const watermarkSync = new WatermarkSync(parts);
   const changedPartitions = new ChangedPartitions(store, () => changeTracking.takeChanged());
+  const differences = new PartitionDifferences({ ...parts, changedPartitions });
+  const watermarkSync = new WatermarkSync({ ...parts, differences });
   const corruptRecords: CorruptionRepair = new CorruptionRepair({
     ...parts,
     rate: copier.intake.rate,
@@ -83,6 +86,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     copier,
     purges,
     corruptRecords,
+    differences,
     intervalMs: settings.reconciliation.intervalMs,
     hasLeftovers: () => parts.storedMembership.sweptTo < peers.view.current.base,
     isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
@@ -110,6 +114,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       ...parts,
       fingerprints,
       changedPartitions,
+      differences,
       status: () => ({ votes: recovery.isInSync, hintsFor: hints.counts.targets, hasFingerprints: true }),
       // In the joint phase of a membership change, new replicas are expected to differ, and copy records by themselves.
       isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
@@ -121,6 +126,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const purger = new TombstonePurger({
     ...parts,
     purges,
+    changedPartitions,
     intervalMs: settings.tombstones.purgeIntervalMs,
     compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
     ended: (outcome) => metrics.purgeEnded(outcome),
@@ -135,7 +141,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     isClosed = true;
     scrubber.close();
     losses.close();
-    await Promise.all([purger.close(), purges.settled(), detector?.close()]);
+    await Promise.all([purger.close(), purges.settled(), detector?.close(), differences.close()]);
     await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close(), holdsFile?.close()]);
   };
   return {
@@ -144,6 +150,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     fingerprints,
     detector,
     changedPartitions,
+    differences,
     watermarkSync,
     corruptRecords,
     losses,

@@ -2,7 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import { NOT_IN_SYNC } from '@mendlog/core/quorum';
-import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import type { Task } from '@mendlog/transport/tasks';
 import { startCatalogCleaner } from '../../cluster/catalog/catalog-cleaner.ts';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.ts';
 import { startCatalogSettler } from '../../cluster/catalog/catalog-settler.ts';
@@ -60,12 +60,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   parts.view.onChange(() => {
     quorumWrites.notify((writes) => writes.onEpochChanged());
     for (const { coordinator } of [keyReads, ranges]) coordinator.onEpochChanged();
-    try {
-      changedPartitions.touch(Array.from(store.summaries(), ({ partition }) => partition));
-    } catch (thrown) {
-      // The remaining listeners still have to switch to the epoch, and save it.
-      tasksOf(runtime).report('epoch-change', thrown);
-    }
+    changedPartitions.touchAll();
   });
   catalog.onCommitted((partition) => {
     if (!catalog.exists(partition)) quorumWrites.coordinator.onDropped(partition);

@@ -16,7 +16,7 @@ import type { Replica } from '../replica-lifecycle.ts';
 
 export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;
-  const { purges, fingerprints, trees, merkle } = replica;
+  const { purges, fingerprints, differences, trees, merkle } = replica;
   const { intake } = replica.copier;
   /**
    * Reads a page, and delays the response while client requests are being served. That slows the whole transfer,
@@ -72,11 +72,15 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
         ...replicaSummary(store, partition),
       })),
     }),
+    differingRoots: async (request) => ({ found: await differences.serve(request) }),
     async verify(request) {
       if (fingerprints === undefined)
         throw new MendlogError('NOT_FOUND', `${nodeId} does not compare fingerprints`);
       await catalog.writes.settled();
-      return fingerprintResponse(store, fingerprints, request);
+      await differences.update();
+      return fingerprintResponse({ store, source: fingerprints }, request, (one) =>
+        differences.hasFingerprint(one),
+      );
     },
     proofReport: () => replica.reportExchange.ownReport(),
     scanBytes: (request) => replica.deepScans.advance(request),

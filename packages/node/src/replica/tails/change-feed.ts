@@ -97,16 +97,15 @@ export class ChangeFeed {
     const onAbort = (): void => wake();
     signal?.addEventListener('abort', onAbort);
     try {
+      const stored = (sinceMs === undefined ? [] : patterns).flatMap((pattern) =>
+        pattern.endsWith('*')
+          ? [...store.summaries({ prefix: pattern.slice(0, -1) })]
+          : (store.summary(pattern) ?? []),
+      );
       // @mutation emptied-partitions-unlisted
-      const listed =
-        sinceMs === undefined
-          ? []
-          : store
-              .summaries()
-              .filter(({ head }) => head > 0)
-              .toArray();
-      for (const chunk of chunksOf(listed, LIMITS.rangesMax)) {
-        const names = chunk.map(({ partition }) => partition).filter(isWanted);
+      const listed = stored.filter(({ head }) => head > 0);
+      const wanted = new Set(listed.map(({ partition }) => partition).filter(isWanted));
+      for (const names of chunksOf([...wanted], LIMITS.rangesMax)) {
         yield { changes: names.flatMap((name) => this.#changeSince(name, sinceMs)) };
         await runtime.nextIteration();
       }

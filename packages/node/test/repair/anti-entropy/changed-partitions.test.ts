@@ -6,7 +6,7 @@ import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import type { LmdbStore } from '../../../../storage/src/store/lmdb-store.ts';
 import type { HeldCursor } from '../../../src/protocol/node-status.ts';
-import { ChangedPartitions } from '../../../src/repair/anti-entropy/changed-partitions.ts';
+import { ChangedPartitions, LOGGED_CHANGES_MAX } from '../../../src/repair/anti-entropy/changed-partitions.ts';
 import { partitionUpdates } from '../../../src/replica/partition-updates.ts';
 
 test('changed partitions: returns only changes, and everything for a cursor from an earlier start', async () => {
@@ -30,4 +30,21 @@ test('changed partitions: returns only changes, and everything for a cursor from
     isAll: true,
     partitions: [{ partitionId: 'p', records: 2 }],
   });
+});
+
+test('changed partitions: an old revision gets everything, and a backlog keeps what its user failed to handle', async () => {
+  await using opened = new TestStore();
+  const store = opened.store as LmdbStore;
+  const changedPartitions = new ChangedPartitions(store, () => store.changeTracking.takeChanged());
+  const backlog = changedPartitions.follow();
+  await store.apply([groupOf('p', [frame(1)]), groupOf('q', [frame(1)])], []);
+  const { revision } = changedPartitions.changedSince(0);
+  expect(changedPartitions.totals()).toEqual({ partitions: 2, records: 2 });
+  expect(() => [...backlog.steps(() => expect.unreachable())]).toThrow();
+  expect(backlog.takeAll()).toEqual(['p', 'q']);
+  await store.handover.discard('q');
+  expect(backlog.takeAll()).toEqual(['q']);
+  changedPartitions.touch(Array(LOGGED_CHANGES_MAX).fill('r'));
+  expect(changedPartitions.changedSince(revision)).toMatchObject({ isAll: true, partitions: ['p'] });
+  expect(changedPartitions.totals()).toEqual({ partitions: 1, records: 1 });
 });

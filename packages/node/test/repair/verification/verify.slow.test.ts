@@ -1,6 +1,6 @@
 // Verification of replicas on request, on real nodes: the differences that it reports, its Merkle trees, and what a
 // token may see.
-import { encodePacked } from '@mendlog/core';
+import { chunksOf, preferenceList, encodePacked } from '@mendlog/core';
 import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createGateway, createNode, type Verification } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
@@ -273,6 +273,20 @@ test('verify: it counts more partitions than it lists, and estimates once it has
   expect(new Set(partitions.map(({ isExact }) => isExact))).toEqual(new Set([true, false]));
   await expect(service.verify({ limit: 10_001 })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   expect(await service.proof({ limit: 1 })).toMatchObject({ total: 10_200, neverVerified: 10_200 });
+}, 90_000);
+
+test('verify: each partition is compared once, although the pages of the nodes end at different names', async () => {
+  await using cluster = await BareCluster.start(3, { writeTimeoutMs: 500, replicationFactor: 2 });
+  const names = counters(1, 7000).map((n) => `p${n}`);
+  for (const id of cluster.ids) {
+    const held = names.filter((name) => preferenceList(name, cluster.ids, 2).primaries.includes(id));
+    for (const chunk of chunksOf(held, 1000))
+      await cluster.storeOnlyOn(id, chunk.map((name) => groupOf(name, [frame(1)])));
+  }
+  for (const name of ['a-empty', 'z-empty']) await cluster.client('n1').createPartition(name);
+  const { service } = cluster.node('n1');
+  expect(await service.verify()).toMatchObject({ isEqual: true, total: 7002 });
+  expect(await service.proof({ limit: 1 })).toMatchObject({ total: 7002, neverVerified: 0 });
 }, 90_000);
 
 test('verify: a partition that changes in more segments than are listed is too busy, and not equal', async () => {

@@ -25,10 +25,7 @@ export class RootFingerprints implements FingerprintSource {
   }
 
   unknown(fingerprints: Iterable<number>): Set<number> {
-    const unknown = this.#recent.unknown(fingerprints);
-    if (unknown.size > 0)
-      for (const partition of this.#partitions().values()) unknown.delete(this.#of(partition) ?? 0);
-    return unknown;
+    return this.#recent.unknown(fingerprints);
   }
 
   #of(partition: Partition): number | undefined {

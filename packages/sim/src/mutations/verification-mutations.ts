@@ -15,7 +15,10 @@ export const VERIFICATION_MUTATIONS: readonly Mutation[] = [
     },
   ]),
   ...foundBy(
-    { script: 'a partition that a replica lacks is found after all nodes have restarted', invariants: ['I2'] },
+    {
+      script: 'a partition that a replica lacks is found after all nodes have restarted',
+      invariants: ['I2'],
+    },
     [
       {
         name: 'new-view-not-compared',

@@ -24,7 +24,8 @@ import { runExchange } from './run-exchange.ts';
 import { runSession } from './run-session.ts';
 import type { RepairPeers } from './session-peers.ts';
 
-export interface ComparisonsOptions extends CommonParts<'runtime' | 'log' | 'kernel' | 'metrics' | 'store' | 'placement'> {
+export interface ComparisonsOptions
+  extends CommonParts<'runtime' | 'log' | 'kernel' | 'metrics' | 'store' | 'placement'> {
   readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
   readonly copier: RecordCopier;
   readonly differences: PartitionDifferences;

@@ -299,7 +299,10 @@ function recoveredStore(parts: RecoveredParts): RecoveredStore {
   return {
     self,
     nowMs: clocks.commonMs(),
-    partitions: [...store.summaries(), ...catalog.existing()].map(({ partition }) => partition),
+    // Only the verdict at the end of a recovery reads them.
+    get partitions() {
+      return [...store.summaries(), ...catalog.existing()].map(({ partition }) => partition);
+    },
     replicationFactor: placement.replicationFactor,
     members: placement.oldMembers,
     hasData: lineage.hasData,

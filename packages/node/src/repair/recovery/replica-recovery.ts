@@ -47,6 +47,7 @@ type PendingPartitions = Pick<RecoveryStatus, 'partitions' | 'first'>;
 const BEAT_MS = 250;
 /** The maximum number of sessions queued at a time. */
 const SESSIONS_MAX = 2048;
+const REPEAT_MS = 5000;
 const NAMES_SHOWN_MAX = 10;
 const KEPT_MS_PER_THOUSAND = 200;
 
@@ -64,6 +65,7 @@ export class ReplicaRecovery {
   #queueSession: QueueSession | undefined;
   #restartedMs = 0;
   #isQueueing = false;
+  #requested = { sessions: [] as ReturnType<RecoveryState['nextSessions']>, atMs: 0 };
   #isClosed = false;
   #hasFounded = false;
   #pending: { readonly counted: PendingPartitions; readonly untilMs: number } | undefined;
@@ -330,12 +332,20 @@ export class ReplicaRecovery {
   }
 
   async #queueOpen(): Promise<void> {
-    if (this.#isClosed) return;
+    const [state, nowMs] = [this.#state, this.#runtime.now()];
+    // Requests are repeated until they are met, but not with every beat while the queue has plenty to do.
+    const unmet = this.#requested.sessions.filter(({ partition, nodes }) =>
+      nodes.some((nodeId) => state.willFetch(partition, nodeId)),
+    );
+    if (this.#isClosed || (unmet.length > SESSIONS_MAX / 2 && nowMs < this.#requested.atMs + REPEAT_MS))
+      return;
+    const sessions = state.nextSessions(SESSIONS_MAX);
+    this.#requested = { sessions, atMs: nowMs };
     // Concurrently, so one flush persists many jobs, and a rejected one (a dropped partition) blocks none.
     await Promise.all(
-      this.#state
-        .nextSessions(SESSIONS_MAX)
-        .map(({ partition, nodes }) => this.#queueSession?.(partition, [...nodes]).catch(this.#logFailure)),
+      sessions.map(({ partition, nodes }) =>
+        this.#queueSession?.(partition, [...nodes]).catch(this.#logFailure),
+      ),
     );
   }
 

@@ -6,7 +6,10 @@ import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import type { LmdbStore } from '../../../../storage/src/store/lmdb-store.ts';
 import type { HeldCursor } from '../../../src/protocol/node-status.ts';
-import { ChangedPartitions, LOGGED_CHANGES_MAX } from '../../../src/repair/anti-entropy/changed-partitions.ts';
+import {
+  ChangedPartitions,
+  LOGGED_CHANGES_MAX,
+} from '../../../src/repair/anti-entropy/changed-partitions.ts';
 import { partitionUpdates } from '../../../src/replica/partition-updates.ts';
 
 test('changed partitions: returns only changes, and everything for a cursor from an earlier start', async () => {

@@ -52,12 +52,17 @@ function pairOf(names: readonly string[], { nodeIds = ['a', 'b'], replicas = 2, 
       await store.trim(name, counter);
       changedPartitions.touch([name]);
     };
-    write(names.filter((name) => placement.replicaSet(name).includes(self)), 1);
+    write(
+      names.filter((name) => placement.replicaSet(name).includes(self)),
+      1,
+    );
     return { store, changedPartitions, differences, write, trim };
   };
   const [a, b] = [nodeOf('a'), nodeOf('b')];
   const expectFound = async (): Promise<number> => {
-    const held = new Set([...a.store.partitions(), ...b.store.partitions()].map(({ partition }) => partition));
+    const held = new Set(
+      [...a.store.partitions(), ...b.store.partitions()].map(({ partition }) => partition),
+    );
     const expected = [...held]
       .filter((name) => ['a', 'b'].every((node) => placement.replicaSet(name).includes(node)))
       .filter((name) => !summariesAreEqual(replicaSummary(a.store, name), replicaSummary(b.store, name)));
@@ -92,7 +97,11 @@ test('partition differences: five among 10,000 take one small request, and read 
 test.each([false, true])(
   'partition differences: only shared partitions count, also after they move (n=5, previous release: %s)',
   async (isOld) => {
-    const { a, b, shape, cost, expectFound } = pairOf(namesUpTo(500), { nodeIds: [...'abcde'], replicas: 3, isOld });
+    const { a, b, shape, cost, expectFound } = pairOf(namesUpTo(500), {
+      nodeIds: [...'abcde'],
+      replicas: 3,
+      isOld,
+    });
     expect(await expectFound()).toBe(0);
     a.write(namesUpTo(40), 2);
     expect(await expectFound()).toBeGreaterThan(0);
@@ -110,5 +119,9 @@ test('partition differences: a missed trim is found wherever its partition is pl
   for (const name of namesUpTo(100)) for (const node of [a, b]) await node.trim(name, 1);
   for (const name of ['p1', 'p2', 'p150']) await b.trim(name, 2);
   const found = (await Array.fromAsync(a.differences.trimsOf('b'))).flat();
-  expect(found.map(([name, { trimmedTo }]) => `${name} ${trimmedTo}`).sort()).toEqual(['p1 2', 'p150 2', 'p2 2']);
+  expect(found.map(([name, { trimmedTo }]) => `${name} ${trimmedTo}`).sort()).toEqual([
+    'p1 2',
+    'p150 2',
+    'p2 2',
+  ]);
 });

@@ -22,7 +22,9 @@ test('cohorts: keep the state of each partition, in as few groups as there are s
       oracle.set(partition, { sinceMs: step, state });
     }
     const entries = cohorts.entries.values();
-    expect(new Map(entries.map(({ partition, sinceMs, cohort }) => [partition, { sinceMs, state: cohort.state }]))).toEqual(oracle);
+    expect(
+      new Map(entries.map(({ partition, sinceMs, cohort }) => [partition, { sinceMs, state: cohort.state }])),
+    ).toEqual(oracle);
     const groups = Map.groupBy(oracle.values(), ({ state }) => state.verifiedAtMs);
     expect(Array.from(cohorts.oldest(), ([state, sinceMs]) => [state.verifiedAtMs, sinceMs]).sort()).toEqual(
       Array.from(groups, ([atMs, group]) => [atMs, Math.min(...group.map(({ sinceMs }) => sinceMs))]).sort(),

@@ -1,6 +1,6 @@
 // Verification of replicas on request, on real nodes: the differences that it reports, its Merkle trees, and what a
 // token may see.
-import { chunksOf, preferenceList, encodePacked } from '@mendlog/core';
+import { chunksOf, encodePacked, preferenceList } from '@mendlog/core';
 import { MemoryStore } from '@mendlog/engine/memory-store';
 import { createGateway, createNode, type Verification } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
@@ -281,7 +281,10 @@ test('verify: each partition is compared once, although the pages of the nodes e
   for (const id of cluster.ids) {
     const held = names.filter((name) => preferenceList(name, cluster.ids, 2).primaries.includes(id));
     for (const chunk of chunksOf(held, 1000))
-      await cluster.storeOnlyOn(id, chunk.map((name) => groupOf(name, [frame(1)])));
+      await cluster.storeOnlyOn(
+        id,
+        chunk.map((name) => groupOf(name, [frame(1)])),
+      );
   }
   for (const name of ['a-empty', 'z-empty']) await cluster.client('n1').createPartition(name);
   const { service } = cluster.node('n1');

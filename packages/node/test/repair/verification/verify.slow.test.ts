@@ -280,11 +280,10 @@ test('verify: each partition is compared once, although the pages of the nodes e
   const names = counters(1, 7000).map((n) => `p${n}`);
   for (const id of cluster.ids) {
     const held = names.filter((name) => preferenceList(name, cluster.ids, 2).primaries.includes(id));
-    for (const chunk of chunksOf(held, 1000))
-      await cluster.storeOnlyOn(
-        id,
-        chunk.map((name) => groupOf(name, [frame(1)])),
-      );
+    for (const chunk of chunksOf(held, 1000)) {
+      const packed = encodePacked(chunk.map((name) => groupOf(name, [frame(1)])));
+      await cluster.ask(id, ({ peer }) => peer.store.mutate({ packed }));
+    }
   }
   for (const name of ['a-empty', 'z-empty']) await cluster.client('n1').createPartition(name);
   const { service } = cluster.node('n1');

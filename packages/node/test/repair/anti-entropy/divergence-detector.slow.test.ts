@@ -1,7 +1,9 @@
 import { createClient } from '@mendlog/client';
+import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { expect, test } from 'vitest';
 
 const HOURLY = { reconciliation: { intervalMs: 3_600_000 } };
@@ -81,4 +83,17 @@ test.concurrent('divergence: data loss is detected in a partition under continuo
     40_000,
   );
   expect(await jobsOf(cluster)).toEqual(['divergence holed']);
+});
+
+test('divergence: after a restart, a node and those of the previous release find what only one of them has', async () => {
+  const earlier = await loadRelease(PREVIOUS_RELEASE);
+  await using cluster = await BareCluster.start(3, {}, (options) =>
+    options.id === 'n2' ? createNode(options) : earlier.createNode(options),
+  );
+  for (const id of cluster.ids)
+    await cluster.storeOnlyOn(id, [groupOf('equal', [frame(1)]), groupOf(`only-${id}`, [frame(1)])]);
+  await cluster.stopAll();
+  await cluster.startAll(HOURLY);
+  await cluster.converged();
+  expect(await jobsOf(cluster)).toEqual(cluster.ids.map((id) => `divergence only-${id}`));
 });

@@ -44,9 +44,13 @@ export class RetentionWorker {
   /** The partitions that kept expired records for their consumer in the last pass. */
   #held: HeldBack['first'] = [];
   #heldByKeys: string[] = [];
+  /** The partitions in the catalog that have limits, and those whose entries have changed since the last pass. */
+  readonly #limited: Set<string>;
 
   constructor(options: RetentionWorkerOptions) {
     this.#options = options;
+    this.#limited = new Set(options.catalog.existing().map(({ partition }) => partition));
+    options.catalog.onCommitted((partition) => this.#limited.add(partition));
     this.#task = tasksOf(options.runtime).every('retention', options.intervalMs, () => this.#trimAll());
   }
 
@@ -67,11 +71,15 @@ export class RetentionWorker {
   async #trimAll(): Promise<void> {
     const { catalog, log, peers, placement, store } = this.#options;
     const held: HeldBack['first'] = [];
-    const partitions = [...catalog.existing()].map(({ partition, options }) => ({ partition, options }));
+    for (const name of this.#limited)
+      if (!catalog.exists(name) || this.#retentionOf(name, catalog.optionsOf(name)) === undefined)
+        this.#limited.delete(name);
+    const partitions = [...this.#limited]
+      .sort()
+      .map((partition) => ({ partition, options: catalog.optionsOf(partition) }));
     for (const { partition } of store.summaries({ prefix: IDEMPOTENCY_PARTITION, hasRecords: true }))
       if (holdsUsedKeys(partition) && !catalog.exists(partition)) partitions.push({ partition, options: {} });
     for (const { partition, options } of partitions) {
-      if (this.#retentionOf(partition, options) === undefined) continue;
       if (peers.fitness.coordinatorAmong(placement.oldReplicas(partition)) !== peers.self) continue;
       const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });

@@ -96,6 +96,17 @@ test('packing: a dropped partition keeps only its row, which still rejects its r
   expect([get(opened, 'b'), opened.store.trimmedTo('b')]).toEqual([[third], 2]);
 });
 
+test('scrub: finds nothing wrong with a partition that is dropped, packed and written again meanwhile', async () => {
+  await using opened = await storeOfFive();
+  const { store } = opened;
+  const steps = store.checkSteps({ after: '0 0' });
+  steps.next();
+  await store.trim('e', 1);
+  await store.checkpoint();
+  await store.apply([groupOf('e', [frame(2)])], []);
+  expect(steps.flatMap(({ findings }) => findings).toArray()).toEqual([]);
+});
+
 test('largest: equals the top of a sorted copy, and seldom reads all items', () => {
   const [largest, all] = [
     new Largest<{ storedBytes: number }>(5),

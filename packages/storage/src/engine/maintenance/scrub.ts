@@ -40,7 +40,9 @@ export function* scrubSteps(
       yield { ...checkBlock(state, partition, block), cursor: `${partition.id} ${id}` };
       if (state.needsRebuild) return;
     }
-    if (!hasRightRoot(partition)) return yield wrongIndex(state, partition);
+    // One that was packed meanwhile may live on as another object, which has the current root.
+    const isCurrent = state.partitionsById.get(partition.id) === partition;
+    if (isCurrent && !hasRightRoot(partition)) return yield wrongIndex(state, partition);
     // Partitions without blocks have no steps of their own.
     if ((index + 1) % STEP_PARTITIONS === 0)
       yield { records: 0, bytes: 0, findings: [], cursor: `${partition.id} ${lastPosition}` };

@@ -50,7 +50,7 @@ test('companions: are not counted, and leave nothing that blocks a wipe when the
 test('companions: a drop frees the keys and the name, also once the catalog has forgotten it', async () => {
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
-  const forgetting = vi.spyOn(Catalog.prototype, 'forgetDropped');
+  const forgetting = vi.spyOn(Catalog.prototype, 'forget');
   const partitions = Array.from({ length: 64 }, (_, i) => client.partition(`many${i}@serial`));
   for (const partition of partitions) {
     await partition.append(1, { idempotencyKey: 'k' });

@@ -28,7 +28,7 @@ import { PARTITION_SYMBOLS_MAX } from '../../protocol/peer-calls/repair-calls.ts
 /** The scope of the sketch of trim watermarks. Any other scope is a peer's ID. */
 export const TRIMS = '';
 
-export interface PlacedPartition {
+interface PlacedPartition {
   readonly partition: string;
   /** Undefined if the store no longer has the partition. */
   readonly summary: PartitionSummary | undefined;

@@ -10,7 +10,6 @@ import {
   type Store,
   type TimeWindow,
   toMendlogError,
-  VERSION_HIGHEST,
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
@@ -70,7 +69,8 @@ interface SurveyRequest<Result> {
   readonly caller?: RequestCaller;
 }
 
-const ANY_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
+/** Its listing has only the head and the watermark, and so reads no block. */
+const NO_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_LOWEST, limit: 1 };
 
 export class PartitionSurvey {
   readonly #options: PartitionSurveyOptions;
@@ -190,10 +190,10 @@ export class PartitionSurvey {
   async isKnown(partition: string): Promise<boolean> {
     const { store, peers } = this.#options;
     const responses = await this.#collect<Listing>(partition, {
-      here: () => store.list(partition, ANY_RECORD),
+      here: () => store.list(partition, NO_RECORD),
       there: ({ node, peer }, replicas, opts) => {
         const list = async (names: string[]): Promise<Listing[]> => {
-          const ranges = names.map((name) => ({ partition: name, range: ANY_RECORD }));
+          const ranges = names.map((name) => ({ partition: name, range: NO_RECORD }));
           return (await peer.list.query({ ranges, asVote: true, replicas }, opts)).listings;
         };
         return this.#listings.submit(`${peers.view.epoch} ${replicas} ${node}`, partition, (names) =>

@@ -213,6 +213,7 @@ export class StoreState implements PartitionContext {
       if (!partition.isPackable || this.damaged.has(partition) || this.uncleaned.has(partition)) continue;
       if (this.partitionsById.get(partition.id) !== partition) continue;
       partition.unload();
+      this.tables.uncache(partition.id);
       this.partitionsById.delete(partition.id);
       this.partitions.pack(partition);
     }

@@ -24,7 +24,7 @@ interface TrackedRows {
 }
 
 interface CachingLayers {
-  readonly cached: { clear(): void };
+  readonly cached: { clear(): void; delete(scope: number): unknown };
 }
 
 interface TablesOptions {
@@ -78,6 +78,10 @@ export class Tables {
     if (this.#cachedBytes <= this.#options.cacheBytes) return;
     for (const { cached } of this.#layers.values()) cached.clear();
     this.#cachedBytes = 0;
+  }
+
+  uncache(scope: number): void {
+    for (const { cached } of this.#layers.values()) cached.delete(scope);
   }
 
   /** Takes a snapshot of all changed rows for a checkpoint. `end` must have been called on the previous snapshot. */

@@ -19,7 +19,7 @@ const SUMMARIES = {
   load: 'sustained load: throughput, latency, CPU and backlog',
   store: 'the CPU time and disk space of one store',
   'event-loop': "the share of an application's event loop that an embedded node takes",
-  partitions: 'how the cost of each job grows from 10,000 to 100,000 partitions, and then streams (needs Linux, Go)',
+  partitions: 'the cost of each job at 10,000 and 100,000 partitions, and then streams (needs Go)',
   readers: 'tails and patterns: catching up, delay and CPU',
   streams: 'many small streams and their projection, beside NATS JetStream (needs Go)',
   takeover: 'how soon a standby consumer takes over',

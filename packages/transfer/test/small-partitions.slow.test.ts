@@ -103,7 +103,7 @@ test('backup: a missing shared chunk is reported, and written again', async () =
   await using cluster = await startCluster({ nodes: 1 });
   await fillAll(cluster.client);
   await backupCluster(cluster.client, { to });
-  rmSync(join(to, 'chunks', chunksIn(to)[0]));
+  rmSync(join(to, 'chunks', chunksIn(to)[0] ?? ''));
   await expect(verifyClusterBackup({ from: to })).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
   await backupCluster(cluster.client, { to });
   expect(await verifyClusterBackup({ from: to })).toMatchObject({ records: 600 });

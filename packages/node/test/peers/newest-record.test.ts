@@ -6,7 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { newestRecordMs } from '../../src/peers/newest-record.ts';
 
 test('newest record: is found without reading a record of each partition', async () => {
-  await using opened = new TestStore({ compression: 'none' });
+  await using opened = new TestStore({ compresses: false });
   const { store } = opened;
   expect(newestRecordMs(store)).toBeUndefined();
   const groups = Array.from({ length: 530 }, (_, i) =>

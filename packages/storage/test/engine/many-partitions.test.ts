@@ -10,7 +10,7 @@ import type { Partition } from '../../src/engine/indexes/partition.ts';
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 
 async function storeOfFive(): Promise<TestStore> {
-  const opened = new TestStore({ compression: 'none', settings: { loadedPartitionsMax: 3 } });
+  const opened = new TestStore({ compresses: false, settings: { loadedPartitionsMax: 3 } });
   const groups = NAMES.map((name) => groupOf(name, [frameOf(1, `the value of ${name}`, { key: 'k' })]));
   await opened.store.apply(groups, []);
   return opened;

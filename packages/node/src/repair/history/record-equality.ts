@@ -4,13 +4,12 @@
  */
 import { NOTHING_SHARED } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.ts';
-import type { VerifiedTimes } from '../verification/verified-times.ts';
 import type { HealingRecorder } from './healing-recorder.ts';
 
 interface EqualityParts extends CommonParts<'peers'> {
   readonly recovery: { readonly isInSync: boolean };
   readonly losses: { open(): readonly unknown[] };
-  readonly verifiedTimes: Pick<VerifiedTimes, 'refreshSteps' | 'oldestWith'>;
+  readonly verifiedTimes: { refreshSteps(): Iterator<void>; oldestWith(node: string): number };
 }
 
 export function recordEquality(

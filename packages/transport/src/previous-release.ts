@@ -15,7 +15,8 @@ export const RELEASE = 9;
 /**
  * Whether the sender of a heartbeat runs ff76e69. That would miss an idempotency key that is stored under a token's
  * principal, and refuse a cursor as the ID of a JSON tail's event. It executes an append with a key on the coordinator of
- * the append's partition.
+ * the append's partition. It also checks no ballot, so the owners of serial partitions then confirm theirs (proposer.ts),
+ * and take over without its promise (promises.ts).
  */
 export function runsPreviousRelease({ release = 0 }: { readonly release?: number | undefined }): boolean {
   return release < RELEASE;

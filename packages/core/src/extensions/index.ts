@@ -13,6 +13,7 @@ export {
   emptyBatch,
   encodeBatchState,
   headAfter,
+  runsOfBatchState,
 } from './conditional-writes/batch-state.ts';
 export {
   expectedHeadOf,

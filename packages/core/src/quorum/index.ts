@@ -47,6 +47,8 @@ export {
   requestedDelayMs,
 } from './retries/write-retry-rule.ts';
 export { AppendDeduplication } from './writes/append-deduplication.ts';
+export { responseOf } from './writes/cohorts-and-outcomes.ts';
+export { consecutiveVersions } from './writes/commit-hints.ts';
 export { CounterAdvanceLimit } from './writes/counter-advance-limit.ts';
 export { NOT_IN_SYNC } from './writes/counter-round.ts';
 export { headInRefusal } from './writes/head-limit.ts';

@@ -94,21 +94,24 @@ export class QuorumWrites {
     { level, order, byToken, areErasers, areDecided, isAdmitted, settles }: WriteOptions,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<WriteOutcome[]> {
-    const { runtime, metrics, pacer, traced } = this.#options;
+    const { runtime, traced } = this.#options;
     const startedMs = runtime.now();
     const levelOf = (partition: string) => this.#options.levelOf(partition, level);
     const request = { groups, order, byToken, areErasers, areDecided, isAdmitted, settles, caller, levelOf };
     traced.note(buffersOf(groups), caller.traceparent);
     return new Promise((resolve) => {
       this.#appends.write(request, (outcomes) => {
-        if (!settles) {
-          const counts = countWrites(groups, outcomes, levelOf);
-          pacer.noteCall(counts.reduce((sum, { bytes }) => sum + bytes, 0));
-          metrics.wrote(counts, (runtime.now() - startedMs) / 1000);
-        }
+        if (!settles) this.count(countWrites(groups, outcomes, levelOf), startedMs);
         resolve(outcomes);
       });
     });
+  }
+
+  /** Adds writes that have just ended to the metrics, and to the load that healing yields to. */
+  count(counts: readonly CountedWrites[], startedMs: number): void {
+    const { runtime, metrics, pacer } = this.#options;
+    pacer.noteCall(counts.reduce((sum, { bytes }) => sum + bytes, 0));
+    metrics.wrote(counts, (runtime.now() - startedMs) / 1000);
   }
 
   /** Tells the coordinator of a change in the cluster, which may end writes in flight. */

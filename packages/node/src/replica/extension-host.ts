@@ -32,9 +32,11 @@ import type { AntiEntropy } from '../repair/anti-entropy/anti-entropy.ts';
 import type { PurgeLimit, TombstonePurger } from '../repair/anti-entropy/tombstone-purger.ts';
 import type { HealingPacer } from '../repair/copying/healing-pacer.ts';
 import type { HintCounts } from '../repair/hints/hint-counts.ts';
+import type { HintedHandoff } from '../repair/hints/hinted-handoff.ts';
 import type { HealingRecorder } from '../repair/history/healing-recorder.ts';
 import type { LossRecorder } from '../repair/loss/loss-recorder.ts';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.ts';
+import type { RollbackDetector } from '../repair/recovery/rollback-detector.ts';
 import type { Verifier } from '../repair/verification/verifier.ts';
 import type { RequestSettings } from '../settings/node-settings.ts';
 
@@ -71,7 +73,11 @@ interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeo
 interface LocalAccess {
   readonly store: Store;
   readonly lineage: Lineage;
-  readonly recovery: Pick<ReplicaRecovery, 'expectInSync' | 'isInSyncOn' | 'isInSync'>;
+  readonly recovery: Pick<
+    ReplicaRecovery,
+    'expectInSync' | 'isInSyncOn' | 'isInSync' | 'isInSyncHere' | 'onStoreReplaced' | 'countOn'
+  >;
+  readonly lineageChecks: { readonly rollback: Pick<RollbackDetector, 'advance'> };
   readonly load: Pick<ForegroundLoad, 'isIdle'>;
   readonly diskMonitor: Pick<DiskMonitor, 'problem'>;
 }
@@ -91,7 +97,7 @@ interface ClusterAccess<Calls extends PeerCalls> {
 /** Replicated reads and writes. `records` routes a write to its partition's coordinator, and `quorumWrites` does not. */
 interface QuorumAccess {
   readonly records: RecordService;
-  readonly quorumWrites: Pick<QuorumWrites, 'write'>;
+  readonly quorumWrites: Pick<QuorumWrites, 'write' | 'coordinator' | 'count'>;
   readonly keyReads: Pick<KeyReads, 'read'>;
   readonly ranges: Pick<RangeReads, 'read'>;
   readonly survey: PartitionSurvey;
@@ -105,7 +111,9 @@ interface QuorumAccess {
 /** What repair has found and has yet to do, and the ways to ask it for a comparison. */
 export interface RepairAccess {
   readonly antiEntropy: Pick<AntiEntropy, 'compareNow' | 'repairSoon' | 'isPaused' | 'isCopying'>;
-  readonly hints: { readonly counts: Pick<HintCounts, 'targets' | 'hasPayloads'> };
+  readonly hints: Pick<HintedHandoff, 'keep'> & {
+    readonly counts: Pick<HintCounts, 'targets' | 'hasPayloads'>;
+  };
   readonly pacer: Pick<HealingPacer, 'noteCall'>;
   readonly verifier: Pick<Verifier, 'verify'>;
   readonly purger: Pick<TombstonePurger, 'prove'>;

@@ -7,7 +7,7 @@ import { recordName } from '../cluster/disk.ts';
 import { Deliveries } from '../invariants/deliveries.ts';
 import { plant } from './replica-steps.ts';
 import { PARTITION, recordOf, ScriptedCluster, type Scripts, TRIMMED_PARTITION } from './scripted-cluster.ts';
-import { expectOk, mentions, SERIAL, STORES, startSerial } from './serial-steps.ts';
+import { expectOk, mentions, refusePublishing, SERIAL, startSerial } from './serial-steps.ts';
 
 const DELIVERY_MS = 5000;
 
@@ -66,7 +66,8 @@ export const CONSUMER_SCRIPTS: Scripts = {
     await s.until('the consumer has caught up', () => sizes.length === 1);
     const isPublished = (input: unknown): boolean =>
       mentions(input, 'part 1') && !mentions(input, BALLOTS_PARTITION);
-    const held = s.holdIf('bc', 'requests', STORES, isPublished);
+    refusePublishing(s, 'bc', 'part 1');
+    const held = s.holdIf('bc', 'requests', ['peer.store', 'peer.propose'], isPublished);
     const writing = client.write({ writes: ['part 1', 'part 2'].map((value) => ({ key: null, value })) });
     await s.until('the owner has stored the write', () => s.monitors.ledger.all(SERIAL).length === 3);
     // A repair can end a page anywhere.

@@ -71,7 +71,7 @@ export function delay(s: ScriptedCluster, ids: string, call: CallName): () => vo
 
 /** Makes a node refuse all records that are sent to it: writes, hints and repairs. Returns a function that ends it. */
 export function refuseRecords(s: ScriptedCluster, id: string): () => void {
-  return s.refuse(id, 'peer.store', 'peer.propose', 'peer.offer', 'peer.replay', 'peer.fill');
+  return s.refuse(id, 'peer.store', 'peer.propose', 'peer.accept', 'peer.offer', 'peer.replay', 'peer.fill');
 }
 
 /** Stores a record with a chosen counter on some nodes, as a write at ONE or an import can. */

@@ -4,6 +4,7 @@
  */
 
 import type { World } from '../world/world.ts';
+import { ACCEPTOR_SCRIPTS } from './acceptor-scripts.ts';
 import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.ts';
 import { APPEND_SCRIPTS } from './append-scripts.ts';
 import { CATALOG_SCRIPTS } from './catalog-scripts.ts';
@@ -36,6 +37,7 @@ export const SCRIPTS: Scripts = {
   ...HISTORY_SCRIPTS,
   ...IDEMPOTENCY_SCRIPTS,
   ...SERIAL_SCRIPTS,
+  ...ACCEPTOR_SCRIPTS,
   ...REGISTER_SCRIPTS,
   ...STORAGE_SCRIPTS,
   ...CATALOG_SCRIPTS,

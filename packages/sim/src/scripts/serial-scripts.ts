@@ -1,8 +1,8 @@
 /** Scripts of serial partitions: an owner that is replaced between two of its steps, and requests that arrive late. */
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError, type Version } from '@mendlog/core';
 import { ballotsOf } from '@mendlog/core/extensions';
 import type { SerialRequest } from '../invariants/serial-call.ts';
-import { delay, HEALING_CALLS, refuseRecords } from './replica-steps.ts';
+import { HEALING_CALLS, refuseRecords } from './replica-steps.ts';
 import { type CallName, required, type ScriptedCluster, type Scripts } from './scripted-cluster.ts';
 import {
   append,
@@ -10,6 +10,8 @@ import {
   expectOk,
   holdMentions,
   IDLE_MS,
+  pretendPreviousRelease,
+  proposeToC,
   put,
   refusePublishing,
   releaseToPropose,
@@ -33,8 +35,22 @@ export const SERIAL_SCRIPTS: Scripts = {
     await end();
   },
 
+  async 'beside the previous release, an owner confirms its ballot after it has proposed'(world) {
+    const { s, atA, atB, end } = await startRivals(world);
+    await pretendPreviousRelease(s);
+    s.expect('I16', (await atA.write(append('mixed'))).outcome === 'ok', 'a mixed cluster takes no write');
+    const held = holdMentions(s, 'requests', ['peer.store', 'peer.propose'], 'late');
+    const late = atA.write(put('key', 'late'));
+    await s.until('the proposal is held', () => held.count > 0);
+    await expectOk(atB.write(put('key', 'new')));
+    held.release();
+    await late;
+    await end();
+  },
+
   async 'a proposal that arrives after a clean-up stays hidden'(world) {
     const { s, atA, atB, end } = await startRivals(world);
+    await pretendPreviousRelease(s);
     const held = holdMentions(s, 'responses', ['peer.keys'], 'slow-key');
     const late = atA.write({ writes: [{ key: 'slow-key', value: 'late', expected: null }] });
     await s.until('the evaluation is held', () => held.count > 0);
@@ -65,38 +81,32 @@ export const SERIAL_SCRIPTS: Scripts = {
   },
 
   async 'a replaced owner reports neither its old head nor that its proposal was refused'(world) {
-    const { s, atA, atB, end } = await startRivals(world);
+    const rivals = await startRivals(world);
+    const { atA, atB, end } = rivals;
     await expectOk(atB.write(put('key', 'first')));
     required(await atA.head(), 'a has not taken over');
-    const held = holdMentions(s, 'responses', STORES, 'proposed');
-    const proposed = atA.write(put('key', 'proposed'));
-    await s.until('b and c have the proposal', () => held.count >= 2);
-    s.intercept('bc', STORES, (serve) => serve());
+    const { proposed, release } = await proposeToC(rivals);
     required(await atB.head(), 'b has not taken over');
-    held.release();
+    release();
     await proposed;
     await end();
   },
 
   async 'an owner that shuts down learns the outcome of its proposal from a busy successor'(world) {
-    const { s, atA, atB } = await startRivals(world, { clientTimeoutMs: 10_000 });
-    const held = holdMentions(s, 'responses', STORES, 'proposed');
-    const proposed = atA.write(put('key', 'proposed'));
-    await s.until('b and c have the proposal', () => held.count >= 2);
-    s.intercept('bc', STORES, (serve) => serve());
-    // A takeover now lasts longer than the pause after which b takes the partition back.
-    for (const { disk } of s.cluster.machines) disk.slowMsMax = 20;
-    delay(s, 'bc', 'peer.outlines');
+    const rivals = await startRivals(world);
+    const { s, atB } = rivals;
+    const { proposed, release } = await proposeToC(rivals);
     await expectOk(atB.write(append('at b')));
-    let isBusy = true;
-    const writing = (async () => {
-      while (isBusy) await atB.write(append(atB.newValue()));
-    })();
-    const stopped = s.stop('a', 'shutDown', 0);
-    held.release();
+    // b gets a write during each takeover of a.
+    const { incarnation } = s.node('a').replica;
+    s.intercept('bc', ['peer.accept'], async (serve, { claims }: { claims: { ballot: Version }[] }) => {
+      if (claims[0]?.ballot.origin === incarnation) await atB.write(append(atB.newValue()));
+      return await serve();
+    });
+    const stopped = s.stop('a', 'shutDown', 500);
+    release();
     s.expect('I32', (await proposed).outcome === 'ok', 'a graceful shutdown fails a write');
-    isBusy = false;
-    await Promise.all([stopped, writing]);
+    await stopped;
     s.checkHistories();
   },
 
@@ -190,6 +200,7 @@ export const SERIAL_SCRIPTS: Scripts = {
 
   async 'a proposal that arrives after a drop has removed the register stays hidden'(world) {
     const { s, atA, atB, end } = await startRivals(world, { partitions: [TRIMMED_SERIAL] });
+    await pretendPreviousRelease(s);
     const held = holdMentions(s, 'responses', ['peer.keys'], 'slow-key');
     const late = atA.write({ writes: [{ key: 'slow-key', value: 'late', expected: null }] });
     await s.until('the evaluation is held', () => held.count > 0);

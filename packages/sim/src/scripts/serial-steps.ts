@@ -1,5 +1,6 @@
 /** Steps that the scripts of serial partitions share. */
 import { serialize } from 'node:v8';
+import { MendlogError } from '@mendlog/core';
 import { BALLOTS_PARTITION, ballotsOf } from '@mendlog/core/extensions';
 import type { SerialCall, SerialRequest } from '../invariants/serial-call.ts';
 import { SerialClient } from '../workloads/serial-client.ts';
@@ -17,7 +18,7 @@ import {
 /** The preference list of both is a, b, c. */
 export const SERIAL = 'strict-3@serial';
 export const TRIMMED_SERIAL = 'trimmed-2@serial';
-export const STORES: readonly CallName[] = ['peer.store', 'peer.propose'];
+export const STORES: readonly CallName[] = ['peer.store', 'peer.propose', 'peer.accept'];
 export const TIMEOUT_MS = 2000;
 /** Longer than an owner is idle before it cleans up its register. */
 export const IDLE_MS = 1300;
@@ -98,7 +99,39 @@ export function mentions(input: unknown, text: string): boolean {
 
 /** Makes the nodes refuse the records that contain a text, except in a register. Returns a function that ends it. */
 export function refusePublishing(s: ScriptedCluster, ids: string, text: string): () => void {
-  return s.refuseIf(ids, STORES, (input) => mentions(input, text) && !mentions(input, BALLOTS_PARTITION));
+  return s.intercept(ids, STORES, async (serve, input: { first?: unknown }) => {
+    if (!mentions(input, text)) return await serve();
+    if (!mentions(input, BALLOTS_PARTITION)) throw new MendlogError('OVERLOADED', 'refused by a script');
+    input.first = undefined;
+    return await serve();
+  });
+}
+
+/** Makes the nodes take each other for the previous release, whose replicas store the proposals of any ballot. */
+export async function pretendPreviousRelease(s: ScriptedCluster): Promise<void> {
+  s.intercept('abc', ['peer.heartbeat'], async (serve) => Object.assign({}, await serve(), { release: 8 }));
+  s.intercept('abc', ['peer.accept', 'peer.promise'], () =>
+    Promise.reject(new MendlogError('NOT_FOUND', 'no such call')),
+  );
+  await s.until('the nodes have noticed', () =>
+    [...'abc'].every((id) => !s.node(id).replica.peers.areAllUpgraded),
+  );
+}
+
+/** Has a propose a put that only c accepts. Once b has taken over, `release` tells a that it was replaced. */
+export async function proposeToC({
+  s,
+  atA,
+}: Rivals): Promise<{ proposed: Promise<SerialCall>; release(): void }> {
+  const isProposal = (input: unknown) => mentions(input, 'proposed');
+  const held = [
+    s.holdIf('b', 'requests', STORES, isProposal),
+    s.holdIf('c', 'responses', STORES, isProposal),
+  ] as const;
+  const proposed = atA.write(put('key', 'proposed')).finally(held[1].release);
+  await s.until('c has the proposal', () => held.every(({ count }) => count > 0));
+  s.intercept('bc', STORES, (serve) => serve());
+  return { proposed, release: held[0].release };
 }
 
 /** Lets a held evaluation go on, and waits until a register has its proposal, which contains a text. */

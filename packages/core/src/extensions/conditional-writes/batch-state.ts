@@ -13,6 +13,8 @@ import type { CounterOrigins } from './counter-origins.ts';
 export interface BatchState {
   /** The head before this batch. All records up to it are published. */
   readonly head: number;
+  /** Trims and purges above this counter must first tell the owner. It defaults to the head. */
+  readonly removableTo?: number | undefined;
   /** The batch's records in order. The counters of one run are consecutive, unless they are imported. */
   readonly runs: readonly PackedGroup[];
   /** The idempotency keys of the batch's writes, and earlier ones that are not yet published, by the name of their register. */
@@ -70,16 +72,25 @@ export function encodeBatchState({ runs, keys: all, ...others }: BatchState): Ui
 
 /** Throws FORMAT_UNKNOWN for the state of a later release. */
 export function decodeBatchState(bytes: Uint8Array): BatchState {
-  if (bytes[0] !== STATE_FORMAT)
-    throw new MendlogError(
-      'FORMAT_UNKNOWN',
-      `a serial partition's register has the unknown format ${bytes[0]}`,
-    );
-  const packedAt = JSON_AT + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
+  const packedAt = endOfJson(bytes);
   const { slots = [], partition, ...fields } = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
   for (const [name, attempt, firstCounter, origin, acks] of slots as SlotRow[]) {
     const written = { ok: true, firstCounter, origin, acks, level: 'QUORUM' };
     fields.keys.push([name, { step: 'stored', partition, hash: '', appendKeys: [''], attempt, written }]);
   }
-  return { origins: [], ...fields, runs: decodePacked(bytes.subarray(packedAt)) };
+  return { origins: [], ...fields, runs: runsOfBatchState(bytes) };
+}
+
+/** Returns only the records of an encoded state, as views of it. */
+export function runsOfBatchState(bytes: Uint8Array): PackedGroup[] {
+  return decodePacked(bytes.subarray(endOfJson(bytes)));
+}
+
+function endOfJson(bytes: Uint8Array): number {
+  if (bytes[0] !== STATE_FORMAT)
+    throw new MendlogError(
+      'FORMAT_UNKNOWN',
+      `a serial partition's register has the unknown format ${bytes[0]}`,
+    );
+  return JSON_AT + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
 }

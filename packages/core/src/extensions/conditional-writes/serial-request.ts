@@ -82,7 +82,10 @@ export function keysToRead(requests: readonly SerialRequest[]): Map<string, Reco
  * Converts a quorum read. Every stored record is decided, so one replica's memory of a trimmed append is enough. An
  * erased append keeps its version.
  */
-export function keyStateOf(key: RecordKey, { frame, trimmed }: Extract<KeyOutcome, { ok: true }>): KeyState {
+export function keyStateOf(
+  key: RecordKey,
+  { frame, trimmed }: Partial<Extract<KeyOutcome, { ok: true }>>,
+): KeyState {
   if (frame !== undefined && frameIsEraser(frame))
     return parseRecordId(victimOf(decodeFrame(frame)).version) as Version;
   if (frame !== undefined) return frameIsTombstone(frame) ? 'absent' : frameVersion(frame);

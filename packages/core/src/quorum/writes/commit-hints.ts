@@ -30,7 +30,7 @@ export function hintsFor(cohorts: readonly Cohort[], target: string, ports: Writ
     });
 }
 
-function consecutiveVersions(firstCounter: number, count: number, origin: string): Uint8Array {
+export function consecutiveVersions(firstCounter: number, count: number, origin: string): Uint8Array {
   const versions = new Uint8Array(count * VERSION_BYTES);
   const view = new DataView(versions.buffer);
   for (let i = 0; i < count; i++)

@@ -97,6 +97,12 @@ export class WriteCoordinator {
     return this.#heads.head(partition);
   }
 
+  /** Assigns a counter above a floor, to a record that the caller sends to the replicas itself. */
+  reserve(partition: string, floor: number): number {
+    this.#heads.raise(partition, floor);
+    return this.#heads.take(partition, 1);
+  }
+
   /** This node's response to a counter round: per partition, its highest counter or NOT_IN_SYNC. */
   reportHeads(partitions: readonly string[]): number[] {
     const { self } = this.#ports;

@@ -117,6 +117,11 @@ export class RecoveryState {
     return this.#isInSync || this.waitsFor(partition).length === 0;
   }
 
+  /** The ID of the store that a peer has last reported. */
+  storeOf(node: string): string | undefined {
+    return this.#stores.get(node);
+  }
+
   /** Whether a node has reported being in sync on all partitions. If not, it may still be on some. */
   isNodeInSync(node: string): boolean {
     if (node === this.#ports.self) return this.#isInSync;

@@ -5,11 +5,12 @@ import { type CatalogState, placedGroups } from '@mendlog/core/cluster';
 import { InFlight } from '../../common/in-flight.ts';
 
 export class PlacedWrites {
-  readonly #store: Pick<Store, 'apply'>;
+  readonly #store: Pick<Store, 'apply' | 'fence'>;
   readonly #catalog: Pick<CatalogState, 'isPlacedHere'>;
   readonly #inFlight = new InFlight();
+  readonly #fences = new Set<{ readonly partition: string }>();
 
-  constructor(store: Pick<Store, 'apply'>, catalog: Pick<CatalogState, 'isPlacedHere'>) {
+  constructor(store: Pick<Store, 'apply' | 'fence'>, catalog: Pick<CatalogState, 'isPlacedHere'>) {
     this.#store = store;
     this.#catalog = catalog;
   }
@@ -31,6 +32,22 @@ export class PlacedWrites {
     } finally {
       end();
     }
+  }
+
+  /** See Store.fence(). */
+  async fence(partition: string, counter: number, purgedTo: number): Promise<boolean> {
+    const fence = { partition };
+    this.#fences.add(fence);
+    try {
+      return await this.#store.fence(partition, counter, purgedTo);
+    } finally {
+      this.#fences.delete(fence);
+    }
+  }
+
+  /** Whether a write may meet a higher fence than the store shows now. */
+  isFencing(partition: string): boolean {
+    return this.#fences.size > 0 && this.#fences.values().some((fence) => fence.partition === partition);
   }
 
   /** Resolves when all writes started so far have finished. */

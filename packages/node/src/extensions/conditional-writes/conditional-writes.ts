@@ -34,9 +34,11 @@ import type {
 } from '../../replica/extension-host.ts';
 import type { OwnedBallot } from './owned-ballot.ts';
 import type { OwnerPorts } from './owner-ports.ts';
+import type { HeadPurpose } from './partition-owner.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 import type { ConditionPeers } from './peer-calls.ts';
 import type { PinnedHeads } from './pinned-snapshots.ts';
+import type { Proposer } from './proposer.ts';
 import type { RegisterSweeper } from './register-sweeper.ts';
 import type { SerialWrites } from './serial-writes.ts';
 import type { SnapshotReads } from './snapshot-reads.ts';
@@ -44,12 +46,15 @@ import type { SnapshotReads } from './snapshot-reads.ts';
 interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'quorumWrites'> {
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
+  readonly proposer: Proposer;
   readonly pins: PinnedHeads;
   readonly snapshots: SnapshotReads;
   readonly writes: SerialWrites;
   readonly peers: ConditionPeers;
   readonly sweeper: RegisterSweeper;
 }
+
+const BALLOT_FAILURES = ['DISK_FULL', 'DISK_FAILED', 'UNAVAILABLE'];
 
 export class ConditionalWrites implements SerialPartitions {
   readonly #options: ConditionsOptions;
@@ -81,26 +86,25 @@ export class ConditionalWrites implements SerialPartitions {
     return Promise.all(writes.map((write) => this.#options.writes.write(write, caller)));
   }
 
-  /** Asks the partition's owner for the published head. With `empties`, its register then holds no values. */
-  head(partition: string, caller: RequestCaller = LOCAL_CALLER, { empties = false } = {}): Promise<number> {
+  /** Asks the partition's owner for the published head. */
+  head(partition: string, caller: RequestCaller = LOCAL_CALLER, purpose: HeadPurpose = {}): Promise<number> {
     const { peers } = this.#options;
     return rerouted(async () => {
       expectSerialPartition(partition, 'head');
       const nodeId = this.#ownerOf(partition);
-      if (nodeId === peers.self) return await this.headHere(partition, caller, { empties });
+      if (nodeId === peers.self) return await this.headHere(partition, caller, purpose);
       return await peers
         .connectionTo(nodeId)
-        .call.peer.serialHead.query({ partition, empties }, forwardedFor(caller));
+        .call.peer.serialHead.query(
+          { partition, ...purpose, empties: purpose.empties === true },
+          forwardedFor(caller),
+        );
     });
   }
 
-  async headHere(
-    partition: string,
-    caller: RequestCaller,
-    how?: { readonly empties: boolean },
-  ): Promise<number> {
+  async headHere(partition: string, caller: RequestCaller, purpose?: HeadPurpose): Promise<number> {
     expectSerialPartition(partition, 'head');
-    return await this.#options.owners.head(partition, caller, how);
+    return await this.#options.owners.head(partition, caller, purpose);
   }
 
   async writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome> {
@@ -203,17 +207,22 @@ export class ConditionalWrites implements SerialPartitions {
 
   /**
    * Lowers a counter to one up to which the partition may be trimmed or fenced, which is at most its published head. If
-   * the owner fails, as on a full disk, that is the head before the last batch, unless it is already trimmed.
+   * the owner has no ballot and gets none, as on a full disk, that is the head before the last batch, unless it is already trimmed.
    */
   async removableTo(partition: string, counter: number): Promise<number> {
     if (counter === 0 || !isSerialPartition(partition)) return counter;
-    const recorded = (await this.#options.ports.registers.highest(partition).catch(() => null))?.head ?? 0;
-    if (counter <= recorded) return counter;
+    const state = await this.#options.ports.registers.highest(partition).catch(() => null);
+    const recorded = state?.head ?? 0;
+    // @mutation trim-without-owner
+    const free = state?.removableTo ?? recorded;
+    if (counter <= free) return counter;
     try {
       // @mutation watermark-passes-head
-      return Math.min(counter, await this.head(partition, LOCAL_CALLER));
+      return Math.min(counter, await this.head(partition, LOCAL_CALLER, { removes: true }));
     } catch (thrown) {
-      if (recorded > this.#options.store.trimmedTo(partition)) return recorded;
+      // An owner that has not answered may still judge conditions by its own records.
+      const to = BALLOT_FAILURES.includes(toMendlogError(thrown).code) ? recorded : free;
+      if (to >= counter || to > this.#options.store.trimmedTo(partition)) return Math.min(counter, to);
       throw thrown;
     }
   }
@@ -243,8 +252,9 @@ export class ConditionalWrites implements SerialPartitions {
   }
 
   /** Rejects queued and new requests. Resolves when the batches in flight have ended. */
-  close(): Promise<void> {
-    return this.#options.owners.close();
+  async close(): Promise<void> {
+    await this.#options.owners.close();
+    await this.#options.proposer.close();
   }
 
   #ownerOf(partition: string): string {

@@ -2,9 +2,9 @@
  * The steps of one ballot of a serial partition's register (docs/internals/conditions.md). A ballot begins with a
  * takeover. After any rejection, it must not be used again.
  *
- *   takeover   start a ballot --> read the highest state --> read the head --> propose --> confirm --> publish
- *   batch      evaluate --> propose --> confirm --> publish
- *   import     propose --> confirm --> publish
+ *   takeover   start a ballot --> collect promises --> read the head --> decide --> publish
+ *   batch      evaluate --> decide, which usually publishes too (proposer.ts)
+ *   import     decide --> publish
  *
  * Invariant: a record reaches a replica of the partition only after its batch is decided, and a batch is proposed only
  * after all earlier ones are published.
@@ -41,7 +41,9 @@ import {
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { LastRecords } from '../../replica/extension-host.ts';
 import { KeyHomes } from './key-homes.ts';
+import { OwnedKeys } from './owned-keys.ts';
 import type { OwnerPorts } from './owner-ports.ts';
+import type { Decided } from './proposer.ts';
 import { mayHaveHole } from './restored-holes.ts';
 import type { SerialBallot } from './serial-registers.ts';
 import { UsedKeys } from './used-keys.ts';
@@ -52,13 +54,14 @@ export interface EvaluatedBatch {
   readonly outcomes: readonly SerialOutcome[];
 }
 
-/** The codes of a put that has stored nothing. */
-const REFUSALS = ['DISK_FULL', 'DISK_FAILED', 'UNAVAILABLE'];
+/** The codes of a proposal that no replica has stored. */
+const REFUSALS = ['DISK_FULL', 'DISK_FAILED', 'UNAVAILABLE', 'OVERLOADED'];
 
 export class OwnedBallot {
   readonly #ports: OwnerPorts;
   readonly #partition: string;
   readonly #ballot: SerialBallot;
+  readonly #keys: OwnedKeys;
   readonly #keyHomes: KeyHomes;
   readonly #usedKeys: UsedKeys;
   #head: number;
@@ -76,6 +79,7 @@ export class OwnedBallot {
     this.#state = state;
     this.#head = headAfter(state);
     this.#followsOthers = ballot.found !== null || ballot.isLost;
+    this.#keys = new OwnedKeys(ports, partition, this.#head);
     this.#keyHomes = new KeyHomes(ports, partition, this);
     this.#usedKeys = new UsedKeys(this.#keyHomes, { counter: this.#head + 1, origin: ports.origin });
   }
@@ -144,6 +148,11 @@ export class OwnedBallot {
     return this.#ballot.confirm();
   }
 
+  /** Lets trims and purges go up to the head. */
+  allowRemoval(): void {
+    this.#keys.allowRemovalTo(this.#head);
+  }
+
   /** Reads what the requests depend on, and judges them. It writes nothing. */
   async evaluate(
     requests: readonly SerialRequest[],
@@ -153,7 +162,7 @@ export class OwnedBallot {
     const keys = keysToRead(requests);
     const usedKeys = new Map<string, StoredKey | MendlogError>();
     const [states] = await Promise.all([
-      ports.readKeys(partition, [...keys.values()]),
+      this.#keys.read([...keys.values()]),
       ...requests
         .flatMap(({ once }) => once ?? [])
         .map(async (once) => {
@@ -189,10 +198,11 @@ export class OwnedBallot {
       origins: originsAbove(this.#state.origins, this.#head, this.#ports.origin),
     };
     // @mutation publish-while-deciding
-    await this.#decide(state);
+    const { isPublished, isStoredHere } = await this.#decide(state, { publishes: true });
     // @mutation answer-before-publish
-    await Promise.all([this.#publishRecords(state), this.#usedKeys.publish(state)]);
+    await Promise.all([isPublished || this.#publishRecords(state), this.#usedKeys.publish(state)]);
     this.#head = headAfter(state);
+    this.#keys.published(this.#head, isStoredHere);
   }
 
   /**
@@ -218,6 +228,7 @@ export class OwnedBallot {
     const [records] = state.runs;
     const loaded = records === undefined ? NOTHING_LOADED : await this.#ports.publishImported(records);
     this.#head = headAfter(state);
+    this.#keys.published(this.#head);
     return loaded;
   }
 
@@ -246,15 +257,16 @@ export class OwnedBallot {
     return this.#ballot.store.counter;
   }
 
-  async #decide(state: BatchState): Promise<void> {
-    this.#state = state;
-    // @mutation confirm-before-propose
-    await this.#ballot.propose(state).catch((thrown: unknown) => {
+  async #decide(state: BatchState, { publishes = false } = {}): Promise<Decided> {
+    // The partitions that nobody writes are trimmed without a ballot.
+    if (!publishes) this.#keys.allowRemovalTo(state.head);
+    this.#state = { ...state, removableTo: publishes ? this.#keys.removableTo : undefined };
+    try {
+      return await this.#ports.proposer.decide(this.#partition, this.#ballot, this.#state, { publishes });
+    } catch (thrown) {
       this.#isRefused = REFUSALS.includes(toMendlogError(thrown).code);
       throw thrown;
-    });
-    // @mutation batch-not-confirmed
-    await this.#ballot.confirm();
+    }
   }
 
   /** Reports a loss if a restore of all nodes may have left a hole. The next state records that this was checked. */

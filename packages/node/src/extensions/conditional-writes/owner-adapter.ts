@@ -1,5 +1,17 @@
 /** Implements the owners' ports on a replica. */
-import { itemsOf, LIMITS, type PackedGroup, type RecordKey, rangeOfCounters, readFrame } from '@mendlog/core';
+import {
+  allRows,
+  chunksOf,
+  equalBytes,
+  itemsOf,
+  LIMITS,
+  type PackedGroup,
+  packItems,
+  type RecordKey,
+  rangeOfCounters,
+  readFrame,
+  unpackKeyStates,
+} from '@mendlog/core';
 import {
   expiryOf,
   IDEMPOTENCY_PARTITION,
@@ -10,17 +22,21 @@ import {
 import { levelText, majorityOf, type WriteOutcome } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
+import { KEYS_BYTES_MAX } from '../../protocol/packed-writes.ts';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import { stateKeyOf } from '../../quorum/compare-and-set-register.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { Idempotency } from '../idempotency/start.ts';
-import type { OwnerPorts } from './owner-ports.ts';
+import type { HeldKey, OwnerPorts } from './owner-ports.ts';
 import type { PinnedHeads } from './pinned-snapshots.ts';
 import { errorOf, type RegisterStores, written } from './register-stores.ts';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
-    Uses<'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'quorumWrites'>,
-    Pick<OwnerPorts, 'registers'> {
+    Uses<
+      'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'quorumWrites' | 'recovery' | 'survey'
+    >,
+    Pick<OwnerPorts, 'registers' | 'proposer'> {
   readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
   readonly idempotency: Pick<Idempotency, 'registersIn' | 'drops'>;
@@ -41,6 +57,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
     origin: options.incarnation,
     stampMs,
     registers: options.registers,
+    proposer: options.proposer,
     majorityOf: (partition) => majorityOf(placement.replicaSet(partition)),
 
     async readKeys(partition, keys) {
@@ -57,6 +74,32 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
         }
       }
       return states;
+    },
+
+    readKeysHere(partition, keys) {
+      if (!options.recovery.isInSyncHere(partition)) return [];
+      const isExpired = expiryOf(options, partition);
+      const readPart = (part: readonly RecordKey[]): (HeldKey | undefined)[] => {
+        const { states, frames } = store.keyHoldings([packItems(partition, part)], KEYS_BYTES_MAX);
+        return unpackKeyStates(states, part.length).map((held, i) => {
+          const frame = frames[i];
+          if (frame === undefined) return held === 'absent' ? { state: held } : undefined;
+          return { frame, state: isExpired(frame) ? 'absent' : keyStateOf(part[i] as RecordKey, { frame }) };
+        });
+      };
+      try {
+        return [...chunksOf(keys, LIMITS.rangesMax)].flatMap(readPart);
+      } catch {
+        return [];
+      }
+    },
+
+    async isEqualToMajority(partition) {
+      const request = { partition, level: 1, range: allRows(1) };
+      const outlines = await options.survey.outlines(request, 'QUORUM', LOCAL_CALLER).catch(() => undefined);
+      const own = outlines?.get(peers.self);
+      if (outlines === undefined || own === undefined) return false;
+      return outlines.values().every(({ rows }) => equalBytes(rows, own.rows));
     },
 
     async readUsedKey(home, name) {

@@ -5,7 +5,13 @@ import type { WriteLevel } from '@mendlog/core/quorum';
 import type { LossEntry, UndoneWindow } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
+import type { Proposer } from './proposer.ts';
 import type { SerialRegisters } from './serial-registers.ts';
+
+export interface HeldKey {
+  readonly state: KeyState;
+  readonly frame?: Uint8Array | undefined;
+}
 
 export interface OwnerPorts {
   readonly runtime: Runtime;
@@ -14,9 +20,14 @@ export interface OwnerPorts {
   /** The clock for record timestamps. */
   stampMs(): number;
   readonly registers: Pick<SerialRegisters, keyof SerialRegisters>;
+  readonly proposer: Pick<Proposer, 'decide' | 'era'>;
   majorityOf(partition: string): number;
   /** Reads keys at QUORUM, and resolves to the state of each, which is absent once it has expired. Never rejects. */
   readKeys(partition: string, keys: readonly RecordKey[]): Promise<KeyState[]>;
+  /** Reads put keys on this node. Those that it cannot read are undefined, or missing at the end. Never throws. */
+  readKeysHere(partition: string, keys: readonly RecordKey[]): (HeldKey | undefined)[];
+  /** Whether this node has the same records as a majority. Never rejects. */
+  isEqualToMajority(partition: string): Promise<boolean>;
   /** Reads the state of an idempotency key in an internal partition, at QUORUM, with the key of its record. */
   readUsedKey(home: string, name: string): Promise<{ key: string; state: StoredKey } | undefined>;
   /** Of a key's states, that with the highest version counts. */

@@ -32,11 +32,17 @@ interface QueuedWrite {
   end(outcome: SerialOutcome): void;
 }
 
+export interface HeadPurpose {
+  /** Whether the register must hold no values before the answer. */
+  readonly empties?: boolean | undefined;
+  /** Whether the caller may go on to trim or purge up to the head. */
+  readonly removes?: boolean | undefined;
+}
+
 interface QueuedHead {
   readonly request?: undefined;
   readonly caller: Caller;
-  /** Whether the register must hold no values before the answer. */
-  readonly empties: boolean;
+  readonly purpose: HeadPurpose;
   resolve(head: number): void;
   reject(error: MendlogError): void;
 }
@@ -84,11 +90,6 @@ interface OwnerHooks {
 
 /** How long an owner is idle before it removes the values from its register, and before it is forgotten. */
 const IDLE_MS = { cleanUp: 1000, forget: 60_000 };
-/**
- * After this long without a batch, an owner confirms its ballot before it proposes. Had another node taken over
- * meanwhile, the writes would otherwise get an unknown outcome.
- */
-const UNCONFIRMED_MS = 100;
 /** The ballots that are tried for a request, as long as other nodes end them. */
 const BALLOTS_MAX = 16;
 const TAKEN_OVER = 'another node has taken over the partition';
@@ -105,7 +106,6 @@ export class PartitionOwner {
     refusal: tooMany('writes'),
   });
   #ballot: OwnedBallot | undefined;
-  #confirmedMs = 0;
   #failures = 0;
   #running: Promise<void> | undefined;
   #idleTimer: Timer | undefined;
@@ -129,8 +129,8 @@ export class PartitionOwner {
   }
 
   /** Resolves to the head, once every batch that may have been decided is published. */
-  head(caller: Caller, { empties }: { readonly empties: boolean }): Promise<number> {
-    return new Promise((resolve, reject) => this.#enqueue({ caller, empties, resolve, reject }, 0));
+  head(caller: Caller, purpose: HeadPurpose): Promise<number> {
+    return new Promise((resolve, reject) => this.#enqueue({ caller, purpose, resolve, reject }, 0));
   }
 
   /** Runs a task while no batch is in flight. Throws OVERLOADED if it writes: a queue of writes refuses no reader. */
@@ -243,16 +243,14 @@ export class PartitionOwner {
 
   /** Runs what is left of the batch under one ballot. */
   async #attempt(batch: OpenBatch): Promise<void> {
-    const { runtime } = this.#ports;
     if (this.#ballot === undefined || this.#ballot.isOver) {
       if (await this.#answersWithoutBallot(batch)) return;
       this.#ballot = await OwnedBallot.takeOver(this.#ports, this.#partition);
-      this.#confirmedMs = runtime.now();
     }
     const ballot = this.#ballot;
     if (batch.proposal !== undefined) resolveProposal(batch, batch.proposal, ballot);
     const writes = batch.left.filter((queued) => queued.request !== undefined);
-    const heads = batch.left.filter((queued) => 'empties' in queued);
+    const heads = batch.left.filter((queued) => 'purpose' in queued);
     const task = batch.left.find((queued) => 'run' in queued);
     if (task !== undefined) {
       if (task.bytes > 0) batch.proposal = { queued: new Set([task]) };
@@ -260,10 +258,7 @@ export class PartitionOwner {
     }
     if (batch.left.length === 0) return;
     const requests = writes.map(({ request }) => request);
-    const [{ state, outcomes }] = await Promise.all([
-      ballot.evaluate(requests, (jump) => this.#hooks.spendJump(jump)),
-      writes.length > 0 && runtime.now() - this.#confirmedMs > UNCONFIRMED_MS ? ballot.confirm() : undefined,
-    ]);
+    const { state, outcomes } = await ballot.evaluate(requests, (jump) => this.#hooks.spendJump(jump));
     const answer = (): readonly Queued[] => {
       for (const [i, { end }] of writes.entries()) end(outcomes[i] as SerialOutcome);
       return writes;
@@ -276,8 +271,8 @@ export class PartitionOwner {
       if (ballot.isRefused) batch.proposal = undefined;
       throw thrown;
     });
-    if (heads.some(({ empties }) => empties)) await ballot.cleanUp();
-    this.#confirmedMs = runtime.now();
+    if (heads.some(({ purpose }) => purpose.empties)) await ballot.cleanUp();
+    if (heads.some(({ purpose }) => purpose.removes)) ballot.allowRemoval();
     answer();
     for (const { resolve } of heads) resolve(ballot.head);
   }
@@ -290,7 +285,7 @@ export class PartitionOwner {
       refuse(batch.left, requestAbandoned());
       return true;
     }
-    if (!left.every((queued) => 'empties' in queued)) return false;
+    if (!left.every((queued) => 'purpose' in queued)) return false;
     // The head is read first, because a batch in flight has a register.
     const head = await this.#ports.readHead(this.#partition);
     if (await this.#ports.registers.mayExist(this.#partition)) return false;

@@ -5,7 +5,7 @@ import { type Caller, CounterAdvanceLimit, refusedWrite } from '@mendlog/core/qu
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { OwnerPorts } from './owner-ports.ts';
-import { closing, type OwnerTask, PartitionOwner } from './partition-owner.ts';
+import { closing, type HeadPurpose, type OwnerTask, PartitionOwner } from './partition-owner.ts';
 
 interface OwnerLimits {
   readonly ownersMax: number;
@@ -45,9 +45,9 @@ export class PartitionOwners {
     return writing.catch((thrown: unknown) => refusedWrite(toMendlogError(thrown)));
   }
 
-  /** Resolves to the partition's published head. With `empties`, its register then holds no values. */
-  head(partition: string, caller: Caller, { empties = false } = {}): Promise<number> {
-    return this.#admit(partition, 0, (owner) => owner.head(caller, { empties }));
+  /** Resolves to the partition's published head. */
+  head(partition: string, caller: Caller, purpose: HeadPurpose = {}): Promise<number> {
+    return this.#admit(partition, 0, (owner) => owner.head(caller, purpose));
   }
 
   /** Runs a task between two batches of the partition. */

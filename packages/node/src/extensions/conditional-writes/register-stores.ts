@@ -45,7 +45,7 @@ interface Put {
 /** A view of one partition. Each of its puts is above all the records that it has read or written. */
 export interface StoreView extends RegisterStore {
   /** The highest counter of those. */
-  readonly counter: number;
+  counter: number;
   first(prefix: string, except?: readonly string[]): Promise<Uint8Array | undefined>;
 }
 

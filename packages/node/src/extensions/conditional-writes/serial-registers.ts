@@ -2,7 +2,7 @@
  * Opens the register of a serial partition, which lives in a companion on the partition's own replicas. A register of
  * store format 14 is taken over from the shared partition (shared-ballots.ts).
  */
-import { frameCounter, ORIGIN_HIGHEST, readFrame, toMendlogError } from '@mendlog/core';
+import { frameCounter, ORIGIN_HIGHEST, readFrame, toMendlogError, type Version } from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
   type BatchState,
@@ -17,10 +17,13 @@ import {
   replaced,
   stateKeyOf,
 } from '../../quorum/compare-and-set-register.ts';
+import type { Uses } from '../../replica/extension-host.ts';
+import { collectPromises, type PromiseParts } from './promises.ts';
 import type { RegisterStores, StoreView } from './register-stores.ts';
 import type { SharedBallots } from './shared-ballots.ts';
 
 export interface SerialBallot extends Ballot<BatchState> {
+  readonly version: Version;
   readonly store: StoreView;
   /** Whether the register has come from the shared partition just now. */
   readonly isMoved?: boolean;
@@ -30,18 +33,25 @@ export interface SerialBallot extends Ballot<BatchState> {
   deleteStatesAfter(key: string): Promise<void>;
 }
 
+interface RegisterParts extends PromiseParts, Uses<'incarnation'> {
+  readonly stores: RegisterStores;
+  readonly shared: SharedBallots;
+}
+
 const CODEC = {
   encode: (state: BatchState | null) => encodeBatchState(state as BatchState),
   decode: decodeBatchState,
 };
 
 export class SerialRegisters {
+  readonly #parts: RegisterParts;
   readonly #stores: RegisterStores;
   readonly #shared: SharedBallots;
 
-  constructor(stores: RegisterStores, shared: SharedBallots) {
-    this.#stores = stores;
-    this.#shared = shared;
+  constructor(parts: RegisterParts) {
+    this.#parts = parts;
+    this.#stores = parts.stores;
+    this.#shared = parts.shared;
   }
 
   /** Starts a ballot, which ends all earlier ones. */
@@ -87,6 +97,7 @@ export class SerialRegisters {
 
   async #takeOverIn(home: string, partition: string): Promise<SerialBallot> {
     const store = this.#stores.view(home);
+    const version = { counter: 0, origin: this.#parts.incarnation };
     let isLost = false;
     const first: RegisterStore['first'] = (prefix) =>
       store.first(prefix).catch(async (thrown: unknown) => {
@@ -97,21 +108,31 @@ export class SerialRegisters {
         return isLost ? undefined : intact;
       });
     const firstUnretired: RegisterStore['first'] = async (prefix) => {
-      const ballotCounter = store.counter;
-      const frame = await first(prefix);
-      if (frame === undefined || home === BALLOTS_PARTITION) return frame;
+      version.counter = store.counter;
+      if (home === BALLOTS_PARTITION) return await first(prefix);
+      // @mutation takeover-without-promises
+      const promised = await collectPromises(this.#parts, home, version);
+      const frame = promised === undefined ? await first(prefix) : promised.frame;
+      if (frame === undefined) return frame;
+      store.counter = Math.max(store.counter, frameCounter(frame));
       // The register may be trimmed up to an empty state, which must not void this ballot.
-      if (frameCounter(frame) >= ballotCounter && decodeBatchState(readFrame(frame).value).runs.length === 0)
+      if (
+        frameCounter(frame) >= version.counter &&
+        decodeBatchState(readFrame(frame).value).runs.length === 0
+      )
         throw replaced();
       // A removal trims the state that hid undecided ones, and a replaced owner's proposal can still arrive above it.
-      const retired = { counter: (await this.#stores.bounds(home)).trimmedTo, origin: ORIGIN_HIGHEST };
+      const retired = {
+        counter: (promised ?? (await this.#stores.bounds(home))).trimmedTo,
+        origin: ORIGIN_HIGHEST,
+      };
       // @mutation retired-proposal-adopted
       return (readFrame(frame).key ?? '') < stateKeyOf(partition, retired) ? frame : undefined;
     };
     const register = new KeyRegister<BatchState>({ ...store, first: firstUnretired }, partition, CODEC);
     const ballot = await register.takeOver();
     const deleteStatesAfter = (key: string) => this.#stores.deleteAll(home, `${partition}/`, key);
-    return { ...ballot, store, isLost, deleteStatesAfter };
+    return { ...ballot, version, store, isLost, deleteStatesAfter };
   }
 }
 

@@ -1,17 +1,20 @@
 /** Conditional writes: in a serial partition, one owner decides each batch of writes before it is stored. */
 
-import { decodeItems } from '@mendlog/core';
+import { decodeItems, decodePacked, MendlogError } from '@mendlog/core';
+import { holdsBallots } from '@mendlog/core/extensions';
 import { unpackConditionalWrites } from '../../protocol/conditional-writes.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
 import type { Consumers } from '../consumers/start.ts';
 import type { Idempotency } from '../idempotency/start.ts';
+import { Acceptor } from './acceptor.ts';
 import { ConditionalWrites } from './conditional-writes.ts';
 import { ownerPorts } from './owner-adapter.ts';
 import { PartitionOwners } from './partition-owners.ts';
 import type { conditionCalls } from './peer-calls.ts';
 import { PinnedHeads } from './pinned-snapshots.ts';
+import { Proposer } from './proposer.ts';
 import { RegisterStores } from './register-stores.ts';
 import { RegisterSweeper } from './register-sweeper.ts';
 import { SerialRegisters } from './serial-registers.ts';
@@ -32,10 +35,12 @@ export function startConditions(
 ): RunningConditions {
   const stores = new RegisterStores(host);
   const shared = new SharedBallots(host);
-  const parts = { ...host, stores, pins: new PinnedHeads(host) };
+  const acceptor = new Acceptor(host);
+  const local = { ...host, stores, acceptor, pins: new PinnedHeads(host) };
+  const parts = { ...local, proposer: new Proposer(local) };
   const ports = ownerPorts({
     ...parts,
-    registers: new SerialRegisters(stores, shared),
+    registers: new SerialRegisters({ ...parts, shared }),
     idempotency,
     idempotencyKeysMs,
     noteImport: (partition, untilMs) => consumers.registry.stored.noteImport(partition, untilMs),
@@ -53,6 +58,16 @@ export function startConditions(
   return {
     conditions,
     peerHandlers: {
+      async accept({ packed, claims, first }) {
+        host.pacer.noteCall(packed.length);
+        const offers = decodePacked(packed).map((state, i) => {
+          const claim = claims[i];
+          if (claim && state.ends.length === 1 && holdsBallots(state.partition)) return { ...claim, state };
+          throw new MendlogError('MALFORMED', 'an offer needs a ballot, and one state of a register');
+        });
+        return { votes: await acceptor.acceptFrom(offers, first), position: host.lineage.position };
+      },
+      promise: ({ home, ballot, replicas }) => acceptor.promise(home, { ballot, replicas }),
       writeAll: async (input, caller) =>
         await conditions.writeAllHere(unpackConditionalWrites(input), caller),
       serialLoad: async ({ partition, packed, head }) =>
@@ -60,7 +75,7 @@ export function startConditions(
       lastRecords: (request, caller) => conditions.lastRecordsHere(request, caller),
       snapshotPage: (request, caller) => conditions.snapshotPageHere(request, caller),
       emptyRegisters: () => sweeper.emptyHere(),
-      serialHead: ({ partition, empties }, caller) => conditions.headHere(partition, caller, { empties }),
+      serialHead: ({ partition, ...purpose }, caller) => conditions.headHere(partition, caller, purpose),
     },
   };
 }

@@ -22,6 +22,7 @@ import type { PurgeAdoption } from './purge-adoption.ts';
 
 export interface TombstonePurgerOptions
   extends CommonParts<'runtime' | 'log' | 'kernel' | 'store' | 'peers' | 'writeTimeoutMs'> {
+  readonly catalog: { readonly writes: Pick<Store, 'fence'> };
   readonly purges: Pick<PurgeAdoption, 'raise'>;
   readonly changedPartitions: ChangedPartitions;
   readonly placement: Pick<Placement, 'replicaSet'>;
@@ -215,8 +216,9 @@ export class TombstonePurger {
     nodeId: string,
     fence: { partition: string; counter: number; purgedTo: number },
   ): Promise<boolean> {
-    const { store, peers } = this.#options;
-    if (nodeId === peers.self) return await store.fence(fence.partition, fence.counter, fence.purgedTo);
+    const { catalog, peers } = this.#options;
+    if (nodeId === peers.self)
+      return await catalog.writes.fence(fence.partition, fence.counter, fence.purgedTo);
     return (await peers.connectionTo(nodeId).call.peer.fence.mutate(fence)).raised;
   }
 

@@ -62,6 +62,7 @@ export class ReplicaRecovery {
   readonly #waiters = new Waiters();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
   readonly #inFlight = new Set<Promise<void>>();
+  readonly #counting = new Set<{ nodeId: string; storeId: string; ended: Promise<void> }>();
   #queueSession: QueueSession | undefined;
   #restartedMs = 0;
   #isQueueing = false;
@@ -174,6 +175,26 @@ export class ReplicaRecovery {
 
   onStoreReplaced(listener: (nodeId: string) => void): void {
     this.#onStoreReplaced.push(listener);
+  }
+
+  /**
+   * Begins a write that counts on what a peer's store holds. Returns the function that ends it, or undefined if that is
+   * not the peer's store.
+   */
+  countOn(nodeId: string, storeId: string): (() => void) | undefined {
+    if (this.#state.storeOf(nodeId) !== storeId) return undefined;
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    const write = { nodeId, storeId, ended };
+    this.#counting.add(write);
+    return () => resolve(void this.#counting.delete(write));
+  }
+
+  /** The writes that count on an earlier store of a peer. Its handshake waits for them, so that it fetches them. */
+  countingOnLostStore(nodeId: string): Promise<void>[] {
+    const current = this.#state.storeOf(nodeId);
+    return [...this.#counting].flatMap((one) =>
+      one.nodeId === nodeId && one.storeId !== current ? one.ended : [],
+    );
   }
 
   /** Whether this node is in sync on all partitions. */

@@ -93,7 +93,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
       jobId: await antiEntropy.queue(partition, reason, { nodes, priority }),
     }),
     fence: async ({ partition, counter, purgedTo }) => ({
-      raised: await store.fence(partition, counter, purgedTo),
+      raised: await catalog.writes.fence(partition, counter, purgedTo),
     }),
     purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
     purgeDigest: (request) => purgeDigest(store, kernel, request),

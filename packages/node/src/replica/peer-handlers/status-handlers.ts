@@ -76,6 +76,8 @@ export function statusHandlers(
         request === undefined
           ? { ...recovery.handshake, knows: 'another' as const }
           : recovery.onHandshakeRequest(request.node, request);
+      // @mutation recovery-before-flush
+      for (const ended of request ? recovery.countingOnLostStore(request.node) : []) await ended;
       const lossDigest = replica.losses.digest();
       return {
         node: nodeId,

@@ -6,8 +6,11 @@ import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { Acceptor } from '../../../src/extensions/conditional-writes/acceptor.ts';
 import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.ts';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
+import { Proposer } from '../../../src/extensions/conditional-writes/proposer.ts';
+import { KeyReads } from '../../../src/quorum/key-reads.ts';
 import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 let cluster: BareCluster;
@@ -21,12 +24,23 @@ afterEach(() => void vi.restoreAllMocks());
 afterAll(() => cluster[Symbol.asyncDispose]());
 
 const { write } = QuorumWrites.prototype;
+const { decide } = Proposer.prototype;
 const UNKNOWN = { code: 'WRITE_TIMEOUT' };
 
-/** Makes the next writes to a partition fail on their coordinator, which stores nothing. */
+/** Makes the next writes to a partition or register fail on their coordinator, which stores nothing. */
 function failWrites(partition: string, count: number, code: 'WRITE_TIMEOUT' | 'DISK_FULL' = 'WRITE_TIMEOUT') {
   let left = count;
-  return vi.spyOn(QuorumWrites.prototype, 'write').mockImplementation(function (
+  const deciding = vi.spyOn(Proposer.prototype, 'decide').mockImplementation(function (
+    this: Proposer,
+    name,
+    ballot,
+    state,
+    how,
+  ) {
+    if (ballotsOf(name) === partition && left-- > 0) return Promise.reject(new MendlogError(code, 'planted'));
+    return decide.call(this, name, ballot, state, name === partition && left > 0 ? {} : how);
+  });
+  vi.spyOn(QuorumWrites.prototype, 'write').mockImplementation(function (
     this: QuorumWrites,
     groups,
     ...rest
@@ -35,6 +49,7 @@ function failWrites(partition: string, count: number, code: 'WRITE_TIMEOUT' | 'D
       return write.call(this, groups, ...rest);
     return Promise.resolve(groups.map(() => refusedWrite(new MendlogError(code, 'planted'))));
   });
+  return deciding;
 }
 
 async function recordsOf(partition: string) {
@@ -116,13 +131,47 @@ test.each(['trimmed', 'purged'])('takeover: a batch that was %s counts as publis
 test('trims: without a working owner, as on a full disk, all batches but the last are trimmed', async () => {
   const log = client.partition('full@serial');
   for (const value of [1, 2, 3]) await log.append(value);
-  const full = failWrites(ballotsOf(log.name), Number.POSITIVE_INFINITY, 'DISK_FULL');
+  failWrites(ballotsOf(log.name), Number.POSITIVE_INFINITY, 'DISK_FULL');
   await expect(log.put('k', 0)).rejects.toMatchObject({ code: 'DISK_FULL' });
   await expect(log.trim(3)).rejects.toMatchObject({ code: 'DISK_FULL' });
   expect(await recordsOf(log.name)).toEqual([[3, 3]]);
-  full.mockRestore();
+  vi.restoreAllMocks();
   await log.trim(3);
   expect(await recordsOf(log.name)).toEqual([]);
+});
+
+test('steps: a put of a key that its owner has written, or of a new one, takes one call to each peer', async () => {
+  const keys = client.partition('steps@serial');
+  // Idle owners must not add their steps.
+  vi.spyOn(OwnedBallot.prototype, 'needsCleanUp', 'get').mockReturnValue(false);
+  // A slow disk takes the longer way, so the steps are counted until one round has none.
+  const [reads, writes] = [vi.spyOn(KeyReads.prototype, 'read'), vi.spyOn(QuorumWrites.prototype, 'write')];
+  const accepts = vi.spyOn(Acceptor.prototype, 'acceptFrom');
+  const round = async (): Promise<number[]> => {
+    vi.clearAllMocks();
+    const key = crypto.randomUUID();
+    const { version } = await keys.put(key, 1, { ifAbsent: true });
+    await keys.put(key, 2, { ifVersion: version });
+    await cluster.converged();
+    return [reads, writes, accepts].map(({ mock }) => mock.calls.length);
+  };
+  await expect.poll(round, { timeout: 30_000 }).toEqual([0, 0, 4]);
+});
+
+test.each([1, 2, 5])('steps: conditions hold across restarts (replicas=%i)', async (replicationFactor) => {
+  await using sized = await BareCluster.start(Math.max(3, replicationFactor));
+  await sized.client('n1').createPartition('sized@serial', { replicationFactor });
+  const first = await sized.client('n1').partition('sized@serial').put('k', 1, { ifAbsent: true });
+  const { version } = await sized
+    .client('n2')
+    .partition('sized@serial')
+    .put('k', 2, { ifVersion: first.version });
+  await sized.stopAll();
+  await sized.startAll();
+  await sized.allSeen();
+  const keys = sized.client('n3').partition('sized@serial');
+  await expect(keys.put('k', 3, { ifVersion: first.version })).rejects.toMatchObject({ code: 'CONFLICT' });
+  expect(await keys.put('k', 3, { ifVersion: version })).toMatchObject({ id: 3 });
 });
 
 test('owners: rivals lose no update, and leave one empty state when they are idle', async () => {

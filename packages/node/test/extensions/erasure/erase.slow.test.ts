@@ -6,7 +6,6 @@ import { createClient, type Partition } from '@mendlog/client';
 import { appendUnkeyed, poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts, encodeFrame, MendlogError, ORIGIN_LOWEST, packItems } from '@mendlog/core';
 import { BALLOTS_PARTITION, ballotsOf, encodeBatchState } from '@mendlog/core/extensions';
-import { refusedWrite } from '@mendlog/core/quorum';
 import { findBlocks } from '@mendlog/storage/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
@@ -15,9 +14,9 @@ import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests
 import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
+import { Proposer } from '../../../src/extensions/conditional-writes/proposer.ts';
 import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.ts';
 import { stateKeyOf } from '../../../src/quorum/compare-and-set-register.ts';
-import { QuorumWrites } from '../../../src/quorum/quorum-writes.ts';
 
 const SECRET = 'hunter2hunter2';
 const lines = (count: number) =>
@@ -267,11 +266,12 @@ const LEFT_IN_REGISTER: Record<string, (cluster: BareCluster, app: Partition<unk
     },
     'a batch that was decided, but not published': async (cluster, app) => {
       await app.append('kept');
-      const { write } = QuorumWrites.prototype;
-      using failing = vi.spyOn(QuorumWrites.prototype, 'write');
-      failing.mockImplementation(async function (this: QuorumWrites, groups, how, caller) {
-        if (!how.areDecided) return await write.call(this, groups, how, caller);
-        return groups.map(() => refusedWrite(new MendlogError('WRITE_TIMEOUT', 'planted')));
+      const { decide } = Proposer.prototype;
+      using failing = vi.spyOn(Proposer.prototype, 'decide');
+      failing.mockImplementation(async function (this: Proposer, partition, ballot, state) {
+        const decided = await decide.call(this, partition, ballot, state);
+        if (state.runs.length > 0) throw new MendlogError('WRITE_TIMEOUT', 'planted');
+        return decided;
       });
       await expect(app.writeAll([{ append: SECRET }, { put: 'k', value: 1 }])).rejects.toThrow('planted');
       failing.mockRestore();

@@ -2,13 +2,14 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Client } from '@mendlog/client';
-import { forEachConcurrently, parseRecordId, type Version } from '@mendlog/core';
+import { forEachConcurrently, parseRecordId, type Version, type VersionRange } from '@mendlog/core';
 import { importMendlog, THIS_CHECKOUT } from '../cluster/checkout.ts';
 import type { ClusterNodes } from '../cluster/cluster-nodes.ts';
+import { diskMegabytes } from '../cluster/disk-usage.ts';
 import { untilMetric } from '../cluster/gauges.ts';
 import { PeerStores } from '../cluster/peer-stores.ts';
 import { megabytesOf, processSeconds } from '../cluster/process-usage.ts';
-import { CHECKOUT, COUNT, flag, listOf, optional, PATH } from '../harness/flags.ts';
+import { CHECKOUT, COUNT, flag, listOf, optional, PATH, toggle } from '../harness/flags.ts';
 import type { Run } from '../harness/run.ts';
 import { type Figures, Series } from '../harness/series.ts';
 import { sum } from '../harness/statistics.ts';
@@ -29,6 +30,7 @@ const FLAGS = {
   }),
   busy: flag(COUNT, 'partitions that are each written once a second', { default: 1000, smoke: 80 }),
   settle: flag(COUNT, 'seconds to wait for the checkpoint after the creation', { default: 40 }),
+  drop: toggle('also drop all partitions at the end'),
   ...STREAM_FLAGS,
   checkout: optional(CHECKOUT, 'measure another checkout instead'),
   profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
@@ -54,7 +56,7 @@ const numbersBelow = (count: number): number[] => Array.from({ length: count }, 
 async function measure(
   run: Run,
   { count, isBusy }: { count: number; isBusy: boolean },
-  { settle, checkout = THIS_CHECKOUT, profile }: OptionsOf<typeof FLAGS>,
+  { settle, drop, checkout = THIS_CHECKOUT, profile }: OptionsOf<typeof FLAGS>,
 ): Promise<Figures> {
   const { signal } = run;
   const { createClient } = await importMendlog(checkout);
@@ -86,8 +88,9 @@ async function measure(
         .appendAll(numbersBelow(RECORDS).map((n) => ({ msg: `event ${n} of ${i}` }))),
     ),
   );
-  let [isOver, written] = [!isBusy, 0];
+  let [isOver, isPaused, written] = [!isBusy, false, 0];
   const writes = atFixedRate({ perSecond: count, tickMs: 10, isOver: () => isOver }, async () => {
+    if (isPaused) return;
     await client
       .partition(nameOf(written++ % count))
       .append({ msg: 'busy' })
@@ -106,7 +109,10 @@ async function measure(
     const to = run.folder();
     for (const job of ['back up', 'back up again'])
       await cpu(`${job}, with the client`, () => backupCluster(client, { to, signal }), [process.pid]);
-    note('heal five partitions, wall seconds', await healSeconds(run, nodes, { client, count }));
+    isPaused = true;
+    const missed = await missWrites(run, nodes, { client, count });
+    isPaused = false;
+    note('heal five partitions, wall seconds', await healSeconds(run, nodes, missed));
     await nodes.wipe(VICTIM);
     await cpu('refill a wiped node', async () => {
       await nodes.startNode(VICTIM);
@@ -121,15 +127,24 @@ async function measure(
     isOver = true;
     await writes;
   }
+  if (!drop) return figures;
+  await cpu('drop all', () =>
+    forEachConcurrently(numbersBelow(count), IN_FLIGHT, (i) => client.partition(nameOf(i)).drop()),
+  );
+  await run.pause(1000 * settle);
+  noteMemory('after the drops');
+  note('disk after the drops, MB', diskMegabytes(nodes.dataDir('node1')));
   return figures;
 }
 
-/** Lets a node miss writes and their hints. Returns the time from its start until it has them. */
-async function healSeconds(
+type Missed = { partition: string; range: VersionRange }[];
+
+/** Stops a node, and lets it miss five writes and their hints. */
+async function missWrites(
   run: Run,
   nodes: ClusterNodes,
   { client, count }: { client: Client; count: number },
-): Promise<number> {
+): Promise<Missed> {
   await nodes.stop(VICTIM);
   const ranges = await Promise.all(
     numbersBelow(5).map(async (i) => {
@@ -146,6 +161,11 @@ async function healSeconds(
     const response = await fetch(`${nodes.url(id)}/api/hints/drop`, request);
     if (!response.ok) throw new Error(`the hints were not dropped: ${await response.text()}`);
   }
+  return ranges;
+}
+
+/** Starts that node, and returns the time until it has the records. */
+async function healSeconds(run: Run, nodes: ClusterNodes, ranges: Missed): Promise<number> {
   await nodes.startNode(VICTIM);
   const startedMs = performance.now();
   using stores = new PeerStores({ [VICTIM]: nodes.url(VICTIM) });

@@ -288,11 +288,11 @@ export class PartitionChanges {
 
   /** Forces later acknowledged writes above the counter, so that the drop can never delete them. */
   async #fence(partition: string, counter: number, replicas: ReplicaSet): Promise<void> {
-    const { peers, store, requests } = this.#options;
+    const { peers, store, catalog, requests } = this.#options;
     if (counter === 0) return;
     const done = await this.#onLive(replicas, async (nodeId) => {
       const isRaised = await (nodeId === peers.self
-        ? store.fence(partition, counter, store.purgedTo(partition))
+        ? catalog.writes.fence(partition, counter, store.purgedTo(partition))
         : requests.fence(nodeId, { partition, counter }, canSpareOne(replicas)));
       if (!isRaised) throw new MendlogError('OVERLOADED', `${nodeId} could not fence ${partition}`);
     });

@@ -63,7 +63,7 @@ export function catalogHandlers({
     fenceAll: ({ fences }) =>
       Promise.all(
         fences.map(({ partition, counter }) =>
-          store.fence(partition, counter, store.purgedTo(partition)).catch(() => false),
+          catalog.writes.fence(partition, counter, store.purgedTo(partition)).catch(() => false),
         ),
       ),
     partition: ({ partition }) => changes.details(partition),

@@ -97,7 +97,8 @@ async function measure(
       .catch((thrown: unknown) => run.stopping.abort(thrown));
   });
   try {
-    await run.pause(1000 * settle);
+    // Few partitions leave all their indexing and compression to the next checkpoint.
+    await cpu('the checkpoint after it', () => run.pause(1000 * settle));
     noteMemory('of a node');
     await cpu('idle for 20 s', () => run.pause(20_000));
     const query = () => client.query('s-00007*', '* | stats count()');

@@ -64,6 +64,8 @@ export interface StoreTotals {
   readonly partitions: number;
   readonly records: number;
   readonly bytes: number;
+  /** Only the partitions that have records and are not internal. */
+  readonly ofUsers: { readonly partitions: number; readonly records: number };
 }
 
 /** Records that one target has not acknowledged: per partition, concatenated 16-byte versions. */

@@ -18,6 +18,7 @@ import {
   type StoreUsage,
   VERSION_HIGHEST,
 } from '@mendlog/core';
+import { isInternalPartition } from '@mendlog/core/extensions';
 
 const ERASER_PAGE = { records: 4096, bytes: 4 * 1024 * 1024 };
 
@@ -82,8 +83,11 @@ export function largestPartitionsOf(store: EngineStore): string[] {
 
 export function totalsOf(store: EngineStore): StoreTotals {
   const all = store.partitions();
-  const sum = (field: 'records' | 'bytes'): number => all.reduce((total, one) => total + one[field], 0);
-  return { partitions: all.length, records: sum('records'), bytes: sum('bytes') };
+  const users = all.filter(({ partition, records }) => records > 0 && !isInternalPartition(partition));
+  const sum = (field: 'records' | 'bytes', some = all): number =>
+    some.reduce((total, one) => total + one[field], 0);
+  const ofUsers = { partitions: users.length, records: sum('records', users) };
+  return { partitions: all.length, records: sum('records'), bytes: sum('bytes'), ofUsers };
 }
 
 /** The default for an engine without `usage`. It assumes that frames are stored uncompressed, and skips no records. */

@@ -65,6 +65,8 @@ test('summaries: a dropped partition is not among those with records, until it i
   expect([...store.usage.extents('b')]).toEqual([]);
   await store.apply([groupOf('d', [frame(1)]), groupOf('b', [frame(2)])], []);
   expect([held(), store.totals()]).toMatchObject([['b', 'c', 'd', 'e'], { partitions: 5, records: 5 }]);
+  await store.apply([groupOf('__mendlog.consumers', [frame(1)])], []);
+  expect(store.totals()).toMatchObject({ partitions: 6, records: 6, ofUsers: { partitions: 5, records: 5 } });
 });
 
 test('packing: a dropped partition keeps only its row, which still rejects its records and remembers its keys', async () => {

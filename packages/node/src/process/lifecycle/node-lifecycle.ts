@@ -98,7 +98,7 @@ export async function startNode<Server extends NodeServer>(
   const isOpen = (): boolean => clusterAccess.mode === 'open' && !isLoopback(listen.host);
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
   const totals = withFailingTasks(tasks, () => ({
-    ...replica.changedPartitions.totals(),
+    ...replica.store.totals().ofUsers,
     kernel: replica.kernel.kind,
     withoutVote: replica.recovery.status(),
     ...replica.repairPause.status,

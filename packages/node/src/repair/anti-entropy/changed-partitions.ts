@@ -3,7 +3,6 @@
  * partitions. A part of this node has a backlog of its own. A remote caller, which may never return, has a revision.
  */
 import type { Store } from '@mendlog/core';
-import { isInternalPartition } from '@mendlog/core/extensions';
 
 /** The partitions that have changed, and that their user has yet to handle. At first, these are all. */
 export interface Backlog {
@@ -21,19 +20,15 @@ const CHUNK_PARTITIONS_MAX = 2048;
 export const LOGGED_CHANGES_MAX = 65_536;
 
 export class ChangedPartitions {
-  readonly #store: Pick<Store, 'summary' | 'summaries'>;
+  readonly #store: Pick<Store, 'summaries'>;
   readonly #takeChanged: () => Iterable<string>;
   readonly #backlogs: Set<string>[] = [];
   /** The partitions of the latest changes. The last is that of `#revision`. */
   readonly #log: string[] = [];
   #revision = 0;
   #isAllTouched = false;
-  /** The record count of each non-empty partition, as of revision `#countedTo`. */
-  readonly #counted = new Map<string, number>();
-  #countedTo = 0;
-  #records = 0;
 
-  constructor(store: Pick<Store, 'summary' | 'summaries'>, takeChanged: () => Iterable<string>) {
+  constructor(store: Pick<Store, 'summaries'>, takeChanged: () => Iterable<string>) {
     this.#store = store;
     this.#takeChanged = takeChanged;
   }
@@ -78,20 +73,6 @@ export class ChangedPartitions {
     const isAll = since === 0 || from < 0;
     const partitions = isAll ? this.#all() : [...new Set(this.#log.slice(from))];
     return { revision: this.#revision, isAll, partitions };
-  }
-
-  /** Returns the number of non-empty partitions, and of their records, without the internal ones. */
-  totals(): { readonly partitions: number; readonly records: number } {
-    const { revision, isAll, partitions } = this.changedSince(this.#countedTo);
-    for (const partition of isAll ? [...this.#counted.keys(), ...partitions] : partitions) {
-      if (isInternalPartition(partition)) continue;
-      const records = this.#store.summary(partition)?.records ?? 0;
-      this.#records += records - (this.#counted.get(partition) ?? 0);
-      if (records === 0) this.#counted.delete(partition);
-      else this.#counted.set(partition, records);
-    }
-    this.#countedTo = revision;
-    return { partitions: this.#counted.size, records: this.#records };
   }
 
   *#steps(names: Set<string>, handle: (partitions: readonly string[]) => void): Generator<void, void> {

@@ -21,10 +21,10 @@ test('changed partitions: returns only changes, and everything for a cursor from
   await store.apply([groupOf('p', [frame(1), frame(2)]), groupOf('q', [frame(1)])], []);
   await store.cleaned();
   const { cursor } = changesSince(undefined);
-  expect(changedPartitions.totals()).toEqual({ partitions: 2, records: 3 });
+  expect(store.totals().ofUsers).toEqual({ partitions: 2, records: 3 });
   expect(changesSince(cursor).partitions).toEqual([]);
   await store.trim('q', 1);
-  expect(changedPartitions.totals()).toEqual({ partitions: 1, records: 2 });
+  expect(store.totals().ofUsers).toEqual({ partitions: 1, records: 2 });
   expect(changesSince(cursor)).toMatchObject({
     isAll: false,
     partitions: [{ partitionId: 'q', records: 0 }],
@@ -42,12 +42,12 @@ test('changed partitions: an old revision gets everything, and a backlog keeps w
   const backlog = changedPartitions.follow();
   await store.apply([groupOf('p', [frame(1)]), groupOf('q', [frame(1)])], []);
   const { revision } = changedPartitions.changedSince(0);
-  expect(changedPartitions.totals()).toEqual({ partitions: 2, records: 2 });
+  expect(store.totals().ofUsers).toEqual({ partitions: 2, records: 2 });
   expect(() => [...backlog.steps(() => expect.unreachable())]).toThrow();
   expect(backlog.takeAll()).toEqual(['p', 'q']);
   await store.handover.discard('q');
   expect(backlog.takeAll()).toEqual(['q']);
   changedPartitions.touch(Array(LOGGED_CHANGES_MAX).fill('r'));
   expect(changedPartitions.changedSince(revision)).toMatchObject({ isAll: true, partitions: ['p'] });
-  expect(changedPartitions.totals()).toEqual({ partitions: 1, records: 1 });
+  expect(store.totals().ofUsers).toEqual({ partitions: 1, records: 1 });
 });

@@ -9,6 +9,7 @@ import {
   type StoreTotals,
   unpackAppendClaims,
 } from '@mendlog/core';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import type { PositionCounter } from '../blocks/block.ts';
 import { Blocks } from '../blocks/block-locations.ts';
 import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.ts';
@@ -112,6 +113,7 @@ export class StoreState implements PartitionContext {
   readonly #loaded: Partition[] = [];
   #loads = 0;
   readonly #totals = { records: 0, bytes: 0 };
+  readonly #ofUsers = { partitions: 0, records: 0 };
   readonly #storeRows: Rows<string, StoreRow>;
   readonly #partitionRows: Rows<number, PartitionRow>;
   readonly #retriedRows: Rows<number, Uint8Array>;
@@ -155,7 +157,7 @@ export class StoreState implements PartitionContext {
 
   totals(): StoreTotals {
     this.#countChanges();
-    return { partitions: this.partitions.size, ...this.#totals };
+    return { partitions: this.partitions.size, ...this.#totals, ofUsers: { ...this.#ofUsers } };
   }
 
   /** The partitions that have records, by name. */
@@ -261,6 +263,10 @@ export class StoreState implements PartitionContext {
       const { sum, row } = partition;
       this.#totals.records += sum[SUM_RECORDS] - partition.countedRecords;
       this.#totals.bytes += sum[SUM_BYTES] - partition.countedBytes;
+      if (!isInternalPartition(row.name)) {
+        this.#ofUsers.records += sum[SUM_RECORDS] - partition.countedRecords;
+        this.#ofUsers.partitions += Math.sign(sum[SUM_RECORDS]) - Math.sign(partition.countedRecords);
+      }
       partition.countedRecords = sum[SUM_RECORDS];
       partition.countedBytes = sum[SUM_BYTES];
       if (sum[SUM_RECORDS] > 0) {

@@ -40,6 +40,8 @@ import type { RollbackDetector } from '../repair/recovery/rollback-detector.ts';
 import type { Verifier } from '../repair/verification/verifier.ts';
 import type { RequestSettings } from '../settings/node-settings.ts';
 
+export type { CountedWrites } from '../ports/metrics.ts';
+
 interface ExtensionHost<Calls extends PeerCalls = PeerCalls>
   extends ProcessAccess,
     LocalAccess,

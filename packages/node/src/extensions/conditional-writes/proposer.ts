@@ -24,9 +24,8 @@ import { consecutiveVersions, majorityOf, tooFewReplicas } from '@mendlog/core/q
 import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { InFlight } from '../../common/in-flight.ts';
-import type { CountedWrites } from '../../ports/metrics.ts';
 import { isReplaced } from '../../quorum/compare-and-set-register.ts';
-import type { Uses } from '../../replica/extension-host.ts';
+import type { CountedWrites, Uses } from '../../replica/extension-host.ts';
 import type { PinnedHeads } from './pinned-snapshots.ts';
 import type { SerialBallot } from './serial-registers.ts';
 import { type Answer, inDoubt, untilQuorum, VoteCalls, type VoteParts } from './votes.ts';

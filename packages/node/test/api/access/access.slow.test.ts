@@ -79,6 +79,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'consuming.keep': ['read'],
   'consuming.watch': ['read'],
   'transfer.describe': ['read'],
+  'transfer.whole': [],
   'transfer.segments': ['read'],
   'transfer.load': [],
   'transfer.tokens': [],
@@ -181,6 +182,7 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'consumers.restrict': { partitionId, name: 'c', tokens: null },
   'consuming.renew': { partitionId, name: 'c', owner: 'o', from: 'start', release: true },
   'transfer.describe': { partition: partitionId, consistency: 'ONE' },
+  'transfer.whole': { partition: partitionId, consistency: 'ONE' },
   'transfer.segments': { partition: partitionId, consistency: 'ONE', from: 1 },
   'transfer.load': { partition: partitionId, packed: encodePacked([]) },
   'transfer.tokens': { after: '' },
@@ -307,7 +309,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|readEach|scan|head|records|count|rows|entries|describe|segments|lastRecords|snapshotPage|lost|founders|tokens|preview|has)$/.test(
+              /\.(get|read|readEach|scan|head|records|count|rows|entries|describe|whole|segments|lastRecords|snapshotPage|lost|founders|tokens|preview|has)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>

@@ -70,7 +70,7 @@ export interface LogFormat {
 
 /** The limits of one partition. The oldest records beyond any of them are permanently removed. */
 export interface Retention {
-  /** The maximum age of a record, measured from its timestamp. */
+  /** The maximum age of a record, measured from the time at which it was written. */
   readonly maxAgeMs?: number | undefined;
   /** The maximum number of records. Tombstones and erased records do not count. */
   readonly maxRecords?: number | undefined;

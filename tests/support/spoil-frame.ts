@@ -1,6 +1,6 @@
 // Helpers that corrupt data on disk.
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { BLOCK_ROWS } from '../../packages/storage/src/engine/blocks/block-rows.ts';
@@ -9,7 +9,7 @@ import { DamagedFile } from '../../packages/storage/src/lmdb/damaged-file.ts';
 import { walkRemains } from '../../packages/storage/src/lmdb/validate-pages.ts';
 import { LmdbDatabase } from '../../packages/storage/src/store/lmdb-database.ts';
 
-/** Changes a byte of a frame in the blocks of a closed store. */
+/** Changes a byte of a frame in the blocks of a store. It writes no other byte, so the store may be open. */
 export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): void {
   spoilFrames(dataDir, [bytes], offset);
 }
@@ -18,13 +18,14 @@ export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): 
 export function spoilFrames(dataDir: string, frames: readonly Uint8Array[], offset: number): void {
   const missing = new Set(frames);
   for (const path of [join(dataDir, 'log/data.mdb'), ...segmentPaths(dataDir)]) {
-    const file = readFileSync(path);
+    const [file, descriptor] = [readFileSync(path), openSync(path, 'r+')];
     for (const bytes of frames)
       for (let at = file.indexOf(bytes); at >= 0; at = file.indexOf(bytes, at + 1)) {
         file[at + offset] = (file[at + offset] as number) ^ 0x40;
+        writeSync(descriptor, file, at + offset, 1, at + offset);
         missing.delete(bytes);
       }
-    writeFileSync(path, file);
+    closeSync(descriptor);
   }
   expect(missing.size, 'frames that no uncompressed block has').toBe(0);
 }

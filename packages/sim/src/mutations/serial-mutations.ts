@@ -86,14 +86,7 @@ const BUGS: readonly Mutation[] = [
   {
     name: 'removable-record-read-locally',
     breaks: 'an owner trusts its own records from before its ballot',
-    change: { value: 'held.frame !== undefined' },
-    invariants: ['I33'],
-    script: 'an owner reads at a quorum the keys that others have written',
-  },
-  {
-    name: 'absent-without-comparison',
-    breaks: 'an owner takes every key that it lacks for absent',
-    change: { value: "held.state === 'absent'" },
+    change: { value: 'true' },
     invariants: ['I33'],
     script: 'an owner reads at a quorum the keys that others have written',
   },

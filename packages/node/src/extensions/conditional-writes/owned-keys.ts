@@ -1,25 +1,19 @@
 /**
- * Reads keys for one ballot. The owner's own store answers where it is known to agree with a quorum:
+ * Reads keys for one ballot. The owner's own store answers for a record above `removableTo`. That is its key's latest,
+ * because this node has stored every batch since. A replaced owner may read an outdated one, but decides nothing.
  *
- *   - A record above `removableTo` is its key's latest, because this node has stored every batch since.
- *   - A key without a live record is absent, once this node has been found equal to a majority, and has kept up since.
- *
- * Other records may have been trimmed without this node. A replaced owner may read outdated ones, but decides nothing.
+ * All other keys are read at QUORUM. An older record may have been trimmed without this node, and no checksum proves
+ * that a key is absent: one flipped bit can hide it on this node.
  */
 import { APPEND_NAMESPACE, frameCounter, type RecordKey } from '@mendlog/core';
 import type { KeyState } from '@mendlog/core/extensions';
 import type { OwnerPorts } from './owner-ports.ts';
-
-/** How many reads at QUORUM follow a comparison that has found a difference. */
-const READS_PER_COMPARISON = 32;
 
 export class OwnedKeys {
   readonly #ports: OwnerPorts;
   readonly #partition: string;
   #removableTo: number;
   #era: number;
-  #isComplete = false;
-  #readsToComparison = 0;
   /** The head after the last batch, and whether this node has its records. */
   #last: { readonly head: number; readonly isStoredHere?: Promise<boolean> | undefined };
 
@@ -52,35 +46,21 @@ export class OwnedKeys {
     const isCurrent = (await isStoredHere) === true && this.#era === ports.proposer.era;
     if (!isCurrent) {
       this.allowRemovalTo(head);
-      this.#isComplete = false;
       this.#era = ports.proposer.era;
       return await ports.readKeys(partition, keys);
     }
     // Each replica remembers other trimmed appends.
     const puts = keys.filter((key) => key[0] !== APPEND_NAMESPACE);
     const known = new Map<RecordKey, KeyState>();
-    let needsComparison = false;
     for (const [i, held] of ports.readKeysHere(partition, puts).entries()) {
       if (held === undefined) continue;
       // @mutation removable-record-read-locally
-      const isKept = held.frame !== undefined && frameCounter(held.frame) > this.#removableTo;
-      // @mutation absent-without-comparison
-      const isAbsent = held.state === 'absent' && this.#isComplete;
-      if (isKept || isAbsent) known.set(puts[i] as RecordKey, held.state);
-      else needsComparison ||= held.state === 'absent';
+      const isKept = frameCounter(held.frame) > this.#removableTo;
+      if (isKept) known.set(puts[i] as RecordKey, held.state);
     }
     const others = keys.filter((key) => !known.has(key));
-    const [states] = await Promise.all([
-      ports.readKeys(partition, others),
-      needsComparison && this.#compare(),
-    ]);
+    const states = await ports.readKeys(partition, others);
     let next = 0;
     return keys.map((key) => known.get(key) ?? (states[next++] as KeyState));
-  }
-
-  async #compare(): Promise<void> {
-    if (this.#readsToComparison-- > 0) return;
-    this.#isComplete = await this.#ports.isEqualToMajority(this.#partition);
-    this.#readsToComparison = this.#isComplete ? 0 : READS_PER_COMPARISON;
   }
 }

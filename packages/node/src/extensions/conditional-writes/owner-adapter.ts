@@ -1,8 +1,6 @@
 /** Implements the owners' ports on a replica. */
 import {
-  allRows,
   chunksOf,
-  equalBytes,
   itemsOf,
   LIMITS,
   type PackedGroup,
@@ -10,7 +8,6 @@ import {
   type RecordKey,
   rangeOfCounters,
   readFrame,
-  unpackKeyStates,
 } from '@mendlog/core';
 import {
   expiryOf,
@@ -23,7 +20,6 @@ import { levelText, majorityOf, type WriteOutcome } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { KEYS_BYTES_MAX } from '../../protocol/packed-writes.ts';
-import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import { stateKeyOf } from '../../quorum/compare-and-set-register.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { Idempotency } from '../idempotency/start.ts';
@@ -33,9 +29,7 @@ import { errorOf, type RegisterStores, written } from './register-stores.ts';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
-    Uses<
-      'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'quorumWrites' | 'recovery' | 'survey'
-    >,
+    Uses<'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'quorumWrites' | 'recovery'>,
     Pick<OwnerPorts, 'registers' | 'proposer'> {
   readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
@@ -80,11 +74,10 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       if (!options.recovery.isInSyncHere(partition)) return [];
       const isExpired = expiryOf(options, partition);
       const readPart = (part: readonly RecordKey[]): (HeldKey | undefined)[] => {
-        const { states, frames } = store.keyHoldings([packItems(partition, part)], KEYS_BYTES_MAX);
-        return unpackKeyStates(states, part.length).map((held, i) => {
+        const { frames } = store.keyHoldings([packItems(partition, part)], KEYS_BYTES_MAX);
+        return part.map((key, i) => {
           const frame = frames[i];
-          if (frame === undefined) return held === 'absent' ? { state: held } : undefined;
-          return { frame, state: isExpired(frame) ? 'absent' : keyStateOf(part[i] as RecordKey, { frame }) };
+          return frame && { frame, state: isExpired(frame) ? 'absent' : keyStateOf(key, { frame }) };
         });
       };
       try {
@@ -92,14 +85,6 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       } catch {
         return [];
       }
-    },
-
-    async isEqualToMajority(partition) {
-      const request = { partition, level: 1, range: allRows(1) };
-      const outlines = await options.survey.outlines(request, 'QUORUM', LOCAL_CALLER).catch(() => undefined);
-      const own = outlines?.get(peers.self);
-      if (outlines === undefined || own === undefined) return false;
-      return outlines.values().every(({ rows }) => equalBytes(rows, own.rows));
     },
 
     async readUsedKey(home, name) {

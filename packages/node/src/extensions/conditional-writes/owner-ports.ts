@@ -10,7 +10,7 @@ import type { SerialRegisters } from './serial-registers.ts';
 
 export interface HeldKey {
   readonly state: KeyState;
-  readonly frame?: Uint8Array | undefined;
+  readonly frame: Uint8Array;
 }
 
 export interface OwnerPorts {
@@ -24,10 +24,8 @@ export interface OwnerPorts {
   majorityOf(partition: string): number;
   /** Reads keys at QUORUM, and resolves to the state of each, which is absent once it has expired. Never rejects. */
   readKeys(partition: string, keys: readonly RecordKey[]): Promise<KeyState[]>;
-  /** Reads put keys on this node. Those that it cannot read are undefined, or missing at the end. Never throws. */
+  /** Reads put keys on this node. Those without an intact record are undefined, or missing at the end. Never throws. */
   readKeysHere(partition: string, keys: readonly RecordKey[]): (HeldKey | undefined)[];
-  /** Whether this node has the same records as a majority. Never rejects. */
-  isEqualToMajority(partition: string): Promise<boolean>;
   /** Reads the state of an idempotency key in an internal partition, at QUORUM, with the key of its record. */
   readUsedKey(home: string, name: string): Promise<{ key: string; state: StoredKey } | undefined>;
   /** Of a key's states, that with the highest version counts. */

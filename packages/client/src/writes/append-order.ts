@@ -65,12 +65,14 @@ export class AppendOrder {
       first: undefined,
       last: undefined,
       lastSent: undefined,
+      byKey: undefined,
       floor: 0,
       retriedTo: 0,
       held: [],
       heldFrom: NONE,
     }));
     const previous = line.last;
+    const key = run.atomic?.idempotencyKey;
     run.place = {
       run,
       line,
@@ -80,7 +82,9 @@ export class AppendOrder {
       turn: 0,
       follows: 0,
       stored: undefined,
+      isSecondCall: key !== undefined && line.byKey?.has(key) === true,
     };
+    if (key !== undefined) line.byKey = (line.byKey ?? new Map()).set(key, run.place);
     if (previous === undefined) line.first = run.place;
     else previous.next = run.place;
     line.last = run.place;
@@ -163,8 +167,8 @@ export class AppendOrder {
     for (let place = line.first; place?.stored !== undefined; place = place.next) {
       const { run, stored } = place;
       // The record that an earlier call has stored under the same idempotency key has its own place in the order.
-      const isEarlierCall =
-        stored.isRepeat && run.atomic && (run.send.unknown === undefined || stored.counter <= run.seenAtCall);
+      const mayBeOwn = run.send.unknown !== undefined && stored.counter > run.seenAtCall;
+      const isEarlierCall = stored.isRepeat && run.atomic && (place.isSecondCall || !mayBeOwn);
       // @mutation append-order-not-checked
       if (stored.counter <= line.floor && !isEarlierCall) {
         place.stored = undefined;
@@ -180,7 +184,9 @@ export class AppendOrder {
   }
 
   #remove(place: Place): void {
-    const { line, previous, next } = place;
+    const { line, previous, next, run } = place;
+    const key = run.atomic?.idempotencyKey;
+    if (key !== undefined && line.byKey?.get(key) === place) line.byKey.delete(key);
     if (previous === undefined) line.first = next;
     else previous.next = next;
     if (next === undefined) line.last = previous;

@@ -44,6 +44,8 @@ interface Keyed extends Waiting {
   send: typeof FIRST_SEND;
   /** The partition's highest known counter at the first send. A record at or below it is that of an earlier call. */
   seenAtSend?: number;
+  /** Whether it has been sent behind another call with the same key, whose record it then gets. */
+  isSecondCall?: boolean;
 }
 
 type Entry = Keyed | (Waiting & { readonly held: HeldWrite<unknown> });
@@ -200,7 +202,12 @@ export class KeyedAppends {
 
   /** Sends one request, and puts the appends that have no outcome yet back in the line. Never rejects. */
   async #send(line: Line, run: Keyed[]): Promise<void> {
-    for (const entry of run) entry.seenAtSend ??= this.#seen.of(line.partition);
+    const keys = new Set<string>();
+    for (const entry of run) {
+      entry.seenAtSend ??= this.#seen.of(line.partition);
+      entry.isSecondCall ||= keys.has(entry.append.key);
+      keys.add(entry.append.key);
+    }
     let response: Written;
     try {
       response = await this.#requests.send(
@@ -220,11 +227,11 @@ export class KeyedAppends {
 
   #stored(line: Line, entry: Keyed, written: Written): void {
     const { firstCounter: id, origin, acks, isRepeat, isSameBatch } = written;
-    const { batch, send, seenAtSend = 0 } = this.#ended(entry);
+    const { batch, send, seenAtSend = 0, isSecondCall } = this.#ended(entry);
     this.#seen.note(line.partition, id);
     if (batch !== undefined && (!isRepeat || isSameBatch)) batch.mayConflict = false;
     // The record of an earlier call has its own place in the order.
-    const mayBeOwn = !isRepeat || (send.unknown !== undefined && id > seenAtSend);
+    const mayBeOwn = !isRepeat || (send.unknown !== undefined && id > seenAtSend && !isSecondCall);
     if (mayBeOwn && id <= line.floor) entry.reject(outOfOrder());
     else entry.resolve(withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, written));
     line.floor = Math.max(line.floor, id);

@@ -83,6 +83,8 @@ export interface Place {
   follows: number;
   /** Its result, while an earlier run has none. */
   stored: Stored | undefined;
+  /** Whether it was called while a run with the same idempotency key had no outcome. */
+  readonly isSecondCall: boolean;
 }
 
 export interface SentTo {
@@ -94,6 +96,8 @@ export interface Line {
   first: Place | undefined;
   last: Place | undefined;
   lastSent: Place | undefined;
+  /** The last run in the line with each idempotency key. */
+  byKey: Map<string, Place> | undefined;
   /** The last counter that was acknowledged. */
   floor: number;
   /** Other writes wait behind held runs too, except while an append that was called up to this one is being retried. */

@@ -101,6 +101,16 @@ describe.each(['', '@serial'])('call order (suffix=%s)', (suffix) => {
     );
   });
 
+  test.each([false, true])('call order: calls with one key share a retry (stored=%s)', async (isStored) => {
+    const log = newLog(suffix);
+    failOnce(log, isStored);
+    const keys = [0, 0, 1, 0, 2, 1];
+    const results = await Promise.all(keys.map((n) => log.append({ n }, { idempotencyKey: `${n}` })));
+    const records = await Array.fromAsync(log.scan());
+    expect(records.map(({ value }) => value.n)).toEqual(numbers(3));
+    expect(results.map(({ version }) => version)).toEqual(keys.map((n) => records[n]?.version));
+  });
+
   test('call order: a batch that needs many requests keeps its place', async () => {
     const log = newLog(suffix);
     const values = valuesOf(LIMITS.batchRecordsMax + 3);

@@ -22,6 +22,7 @@ export { encodingOf, type TextEncoding, textOf } from './common/read-text.ts';
 export { RELEASE_VERSION } from './common/release-version.ts';
 export { RetryBudget } from './common/retry-budget.ts';
 export { type DecodedSecret, decodeSecret } from './common/secret-decoding.ts';
+export { Slots } from './common/slots.ts';
 export { isInNameRange, type NameRange, SortedMap } from './common/sorted-map.ts';
 export { characterStart, partsOf } from './common/split-value.ts';
 export { UNITS_MS } from './common/time-units.ts';

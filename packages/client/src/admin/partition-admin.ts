@@ -3,7 +3,7 @@
  * never retried: after a lost connection the outcome is unknown, and the caller decides what to do.
  */
 
-import { cursorPages, isDraining, MendlogError, unlessUnreachable } from '@mendlog/core';
+import { cursorPages, isDraining, MendlogError, Slots, unlessUnreachable } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -20,12 +20,15 @@ import type {
 /** How long to wait for a direct connection, whose first attempt takes seconds to fail if a firewall drops packets. */
 const HEAD_START_MS = 250;
 const PAGE_PARTITIONS = 1000;
+/** Further calls wait in the client, where their timeouts do not run yet. */
+const REQUESTS_AT_ONCE = 200;
 
 type Calls = NodeConnection['call']['partitions'];
 type Named = Omit<PartitionDetails, 'name'> & { readonly partitionId: string };
 
 export class PartitionAdmin {
   readonly #pool: NodePool;
+  readonly #slots = new Slots(REQUESTS_AT_ONCE);
 
   constructor(pool: NodePool) {
     this.#pool = pool;
@@ -84,9 +87,15 @@ export class PartitionAdmin {
     signal: AbortSignal | undefined,
     send: (calls: Calls) => Promise<Named>,
   ): Promise<PartitionDetails> {
-    return untilAborted(signal, async () =>
-      named(await this.#pool.request(partition, ({ call }) => send(call.partitions))),
-    );
+    return untilAborted(signal, async () => {
+      await this.#slots.acquire('');
+      try {
+        signal?.throwIfAborted();
+        return named(await this.#pool.request(partition, ({ call }) => send(call.partitions)));
+      } finally {
+        this.#slots.release();
+      }
+    });
   }
 
   /**
@@ -114,8 +123,10 @@ export class PartitionAdmin {
     if (this.#pool.epoch !== epoch) return await this.#page(cursor);
     const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();
     const pages = responses.flatMap((page) => page ?? []);
+    const lookUp = (partitionId: string) =>
+      this.#pool.read(partitionId, ({ call }) => call.partitions.get.query({ partitionId }));
     if (missing.length < this.#pool.replicationFactor)
-      return mergePartitions(pages, ({ partitionId }) => partitionId);
+      return await mergePartitions(pages, { unreachable: missing, lookUp });
     const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
   }

@@ -6,9 +6,8 @@
  */
 
 import { getHeapStatistics } from 'node:v8';
-import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
+import { LIMITS, type MendlogError, Slots, tooMany } from '@mendlog/core';
 import type { CallPolicy, Priority } from '../../protocol/call-policy.ts';
-import { QuerySlots } from './query-slots.ts';
 
 export interface AdmissionControlOptions {
   /** Throws if this process does not serve such calls now. */
@@ -34,7 +33,8 @@ const overloadedError = tooMany('calls');
 export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'chargeInput' | 'leave' | 'queries'>;
 
 export class AdmissionControl {
-  readonly queries = new QuerySlots();
+  /** For queries whose response can be large, because a response's size is known only once it is in memory. */
+  readonly queries = new Slots(LIMITS.largeQueriesMax);
   readonly expectServed: (call: Admitted) => void;
   readonly #callsMax: number;
   readonly #bytesMax: number;

@@ -1,6 +1,6 @@
 /** Handlers for search calls on a node, which coordinates them. */
 
-import { LIMITS, MendlogError } from '@mendlog/core';
+import { LIMITS, MendlogError, Slots } from '@mendlog/core';
 import {
   ALL_TIME,
   formatSearchCursor,
@@ -11,7 +11,6 @@ import {
   TopHits,
 } from '@mendlog/query';
 import { recordJson } from '../../api/calls/records/message.ts';
-import { QuerySlots } from '../../api/overload/query-slots.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import { snapshotLevelOf } from '../../protocol/snapshot-pages.ts';
@@ -36,7 +35,7 @@ export interface SearchSources extends LossSources, Uses<'catalog' | 'survey' | 
 type Paged = Searched & { readonly cursor?: string | undefined };
 
 export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
-  const slots = new QuerySlots(LIMITS.searchesMax);
+  const slots = new Slots(LIMITS.searchesMax);
   const findings = new Findings(parts.runtime);
   let admitted = 0;
 

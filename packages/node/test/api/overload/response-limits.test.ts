@@ -1,6 +1,6 @@
+import { Slots } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { jsonBytesOf } from '../../../src/api/calls/value-sizes.ts';
-import { QuerySlots } from '../../../src/api/overload/query-slots.ts';
 import { ResponseBudget } from '../../../src/api/overload/response-budget.ts';
 
 const MB = 1_000_000;
@@ -32,7 +32,7 @@ test('response budget: when it is used up, small responses pass and stalled conn
 });
 
 test('query slots: are shared round-robin between callers', async () => {
-  const slots = new QuerySlots(1);
+  const slots = new Slots(1);
   expect(slots.acquire('a')).toBeUndefined();
   const order: string[] = [];
   const queries = ['a', 'a', 'a', 'b'].map(async (caller) => {

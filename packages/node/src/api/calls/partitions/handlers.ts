@@ -83,7 +83,9 @@ export function partitionsOnGateway(nodes: Nodes): LocalHandlers<typeof partitio
   return {
     async list(page) {
       const { responses, ...rest } = await nodes.callAll((call) => call.partitions.list.query(page));
-      return { ...mergePartitions(responses, ({ partitionId }) => partitionId, page.limit), ...rest };
+      const lookUp = (partitionId: string) =>
+        nodes.forwardRead(partitionId, (call) => call.partitions.get.query({ partitionId }));
+      return { ...(await mergePartitions(responses, { ...rest, limit: page.limit, lookUp })), ...rest };
     },
   };
 }

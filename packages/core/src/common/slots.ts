@@ -1,16 +1,14 @@
 /**
- * Limits the number of concurrent queries whose response can be large, because a response's size is known only once it
- * is in memory. Waiting callers are served round-robin, so that one with a thousand scans does not hold up the others.
- * Admission control bounds the queue.
+ * Limits the number of operations in progress. Waiting callers are served round-robin, so that one with a thousand
+ * operations does not hold up the others.
  */
-import { LIMITS } from '@mendlog/core';
 
-export class QuerySlots {
+export class Slots {
   #free: number;
-  /** The waiting queries of each caller. The first caller in the map gets the next free slot. */
+  /** The waiting operations of each caller. The first caller in the map gets the next free slot. */
   readonly #waitingByCaller = new Map<string, (() => void)[]>();
 
-  constructor(slots: number = LIMITS.largeQueriesMax) {
+  constructor(slots: number) {
     this.#free = slots;
   }
 

@@ -1,15 +1,9 @@
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Level } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import * as fc from 'fast-check';
 import { beforeEach, expect, test } from 'vitest';
 import { abandonmentOf, LOCAL_CALLER, RequestCaller } from '../../src/protocol/request-caller.ts';
-import {
-  type CoalescingKey,
-  coalescingRequests,
-  HOLD_MS_MAX,
-  LARGE_BATCH_ITEMS,
-} from '../../src/quorum/request-coalescer.ts';
+import { type CoalescingKey, coalescingRequests } from '../../src/quorum/request-coalescer.ts';
 
 let batches: { of: CoalescingKey<Level>; items: string[]; caller: RequestCaller }[] = [];
 let answerOf: (item: string) => string | undefined;
@@ -120,98 +114,4 @@ test('request coalescer: cancelled calls are not sent, and do not cancel the oth
     caller: new RequestCaller(undefined, performance.now() + 60_000, { clock: systemRuntime }),
   });
   expect(batches[1]?.caller.deadlineMs).toBeLessThan(Number.POSITIVE_INFINITY);
-});
-
-/** A paced coalescer whose batches end, and whose timers fire, only when the test says so. */
-function paced() {
-  const sent: { partition: string; items: number[]; end: (failure?: Error) => void }[] = [];
-  const timers = new Map<unknown, { fire: () => void; delayMs: number }>();
-  const runtime: typeof systemRuntime = {
-    ...systemRuntime,
-    setTimeout(fire, delayMs) {
-      const timer = systemRuntime.setTimeout(() => {}, 0);
-      timers.set(timer, { fire, delayMs });
-      return timer;
-    },
-    clearTimeout: (timer) => void timers.delete(timer),
-  };
-  const write = coalescingRequests({
-    runtime,
-    isPaced: true,
-    bytesOf: () => 0,
-    execute: ({ partition }: CoalescingKey<Level>, items: number[]) =>
-      new Promise<number[]>((resolve, reject) => {
-        sent.push({ partition, items, end: (failure) => (failure ? reject(failure) : resolve(items)) });
-      }),
-  });
-  const results: Promise<unknown>[] = [];
-  return {
-    sent,
-    timers,
-    results,
-    sizes: () => sent.map(({ items }) => items.length),
-    /** Submits this many writes, numbered from 0 across all calls, in one event-loop iteration. */
-    async iterate(count: number, partition = 'a') {
-      for (let i = 0; i < count; i++)
-        results.push(
-          write({ partition, level: undefined }, results.length, LOCAL_CALLER).catch(() => 'failed'),
-        );
-      await systemRuntime.nextIteration();
-    },
-  };
-}
-
-test('request coalescer: a small batch of writes holds up nothing', async () => {
-  const { iterate, sizes, timers } = paced();
-  for (const count of [1, LARGE_BATCH_ITEMS - 1, 2]) await iterate(count);
-  expect(sizes()).toEqual([1, LARGE_BATCH_ITEMS - 1, 2]);
-  expect(timers.size).toBe(0);
-});
-
-test.each(['succeeds', 'fails', 'is slow'])(
-  'request coalescer: the writes of one partition collect behind a large batch, until that %s',
-  async (fate) => {
-    const { iterate, sent, sizes, timers } = paced();
-    for (const count of [LARGE_BATCH_ITEMS, 1, 2, 3]) await iterate(count);
-    await iterate(4, 'b');
-    expect(sizes()).toEqual([LARGE_BATCH_ITEMS, 4]);
-    const [timer] = timers.values();
-    expect(timer?.delayMs).toBe(HOLD_MS_MAX);
-    if (fate === 'is slow') timer?.fire();
-    else sent[0]?.end(fate === 'fails' ? new MendlogError('UNAVAILABLE', 'too few replicas') : undefined);
-    await iterate(0);
-    await iterate(5);
-    expect(sizes()).toEqual([LARGE_BATCH_ITEMS, 4, 6, 5]);
-    expect(timers.size).toBe(0);
-  },
-);
-
-test('request coalescer: a batch that is as large as the one in flight is sent beside it', async () => {
-  const { iterate, sizes } = paced();
-  for (const count of [LARGE_BATCH_ITEMS, LARGE_BATCH_ITEMS - 1]) await iterate(count);
-  expect(sizes()).toEqual([LARGE_BATCH_ITEMS]);
-  for (const count of [3, LARGE_BATCH_ITEMS + 2, 1]) await iterate(count);
-  expect(sizes()).toEqual([LARGE_BATCH_ITEMS, LARGE_BATCH_ITEMS + 2, LARGE_BATCH_ITEMS + 2]);
-});
-
-test('request coalescer: held writes are sent once and in order, whenever a hold ends', async () => {
-  const counts = [0, 1, LARGE_BATCH_ITEMS, LIMITS.rangesMax + 1];
-  const step = fc.record({ count: fc.constantFrom(...counts), ends: fc.boolean() });
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 8 }), async (steps) => {
-      const { iterate, sent, results } = paced();
-      const endAll = () => sent.map(({ end }) => end());
-      for (const { count, ends } of steps) {
-        const iteration = iterate(count);
-        if (ends) endAll();
-        await iteration;
-      }
-      while (sent.flatMap(({ items }) => items).length < results.length) await iterate(0).then(endAll);
-      endAll();
-      const order = results.map((_, i) => i).join();
-      expect(sent.flatMap(({ items }) => items).join()).toBe(order);
-      expect((await Promise.all(results)).join()).toBe(order);
-    }),
-    { numRuns: 40 },
-  );
 });

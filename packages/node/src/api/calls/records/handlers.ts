@@ -65,7 +65,6 @@ export function recordHandlers(
       );
     },
     bytesOf: draftBytes,
-    isPaced: true,
   });
   const write = ({ partitionId, consistency, bounds }: WriteInput, draft: Draft, caller: RequestCaller) =>
     submitWrite(

@@ -7,8 +7,9 @@
  *   disk      the record hashes, and the whole LMDB file, which holds the digests
  */
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import type { Profiler } from 'node:inspector';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import type { Profiler, Runtime } from 'node:inspector';
+import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { TAG_BYTES } from '@mendlog/core';
@@ -35,7 +36,8 @@ interface Overheads {
 const VALUE_BYTES = 256;
 /** The pause between bursts of writes. Replicas compare a changed partition at most once a second. */
 const QUIET_MS = 1000;
-const ANTI_ENTROPY_CODE = /\/repair\/(anti-entropy|proof)\/|fingerprint|digest|\/packages\/merkle\//;
+const ANTI_ENTROPY_CODE = /\/repair\/(anti-entropy|verification)\/|fingerprint|digest|\/packages\/merkle\//;
+const sourceMaps = new Map<string, SourceMap | undefined>();
 
 export async function countOverheads(run: Run, load: OverheadLoad): Promise<Overheads> {
   const profiles = run.folder();
@@ -86,8 +88,10 @@ function busySamples(file: string, lastMs: number): boolean[] {
   const counted = new Set<number>();
   // A parent precedes its children, which inherit its classification.
   for (const { id, callFrame, children = [] } of nodes)
-    if (counted.has(id) || ANTI_ENTROPY_CODE.test(callFrame.url))
+    if (counted.has(id) || ANTI_ENTROPY_CODE.test(sourceOf(callFrame)))
       for (const one of [id, ...children]) counted.add(one);
+  if (counted.size === 0)
+    throw new Error(`${file} has no code of anti-entropy: its source maps may be missing`);
   let leftUs = sum(timeDeltas);
   return samples.flatMap((id, i) => {
     leftUs -= timeDeltas[i] ?? 0;
@@ -95,6 +99,16 @@ function busySamples(file: string, lastMs: number): boolean[] {
       ? []
       : [counted.has(id)];
   });
+}
+
+/** The source file of a function in the bundled package, which is what the nodes run. */
+function sourceOf({ url, lineNumber, columnNumber }: Runtime.CallFrame): string {
+  const map = sourceMaps.getOrInsertComputed(url, () => {
+    const file = url.startsWith('file:') && new URL(`${url}.map`);
+    return file && existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : undefined;
+  });
+  const entry = map?.findEntry(lineNumber, columnNumber) ?? {};
+  return 'originalSource' in entry ? String(entry.originalSource) : url;
 }
 
 /** Random values are stored uncompressed, which is the only encoding that keeps a hash for each record. */

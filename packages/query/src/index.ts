@@ -96,6 +96,7 @@ export {
   packColumnParts,
   type SearchSteps,
   scanColumns,
+  scanFrames,
   splitBlocks,
 } from './search/scan-blocks.ts';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.ts';

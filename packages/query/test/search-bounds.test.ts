@@ -1,6 +1,9 @@
 // The bounds on what a search keeps in memory.
 
-import { LIMITS } from '@mendlog/core';
+import { LIMITS, packItems } from '@mendlog/core';
+import { Aggregation, type CompiledPlan, planQuery, timeZoneNamed } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
+import { frameOf } from '@mendlog/test-support/matchers';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ALL_TIME } from '../src/search/collector.ts';
@@ -49,4 +52,26 @@ test('top hits: the page does not depend on the order or batching of hits, and r
     }),
     { numRuns: 200 },
   );
+});
+
+test('aggregation: what is collected during a merge on another thread is complete, and rows are parsed in slices', async () => {
+  const plan = loadMatcher().compilePlan(planQuery('* | stats by (id) count() n'));
+  const lines = Array.from({ length: 1000 }, (_, n) => JSON.stringify({ id: `${n}`.padEnd(1000, '-') }));
+  const frames = packItems(
+    'p',
+    lines.map((line) => frameOf(line)),
+  );
+  const matches = plan.on('p', timeZoneNamed()).match(frames);
+  const mergeInThread: CompiledPlan['mergeInThread'] = async (...job) => plan.merge(...job);
+  const all = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, { ...plan, mergeInThread });
+  const part = all.fork();
+  for (let n = 0; n < 10; n++) part.add(frames, matches);
+  all.merge(part.collected);
+  await part.compacted?.();
+  expect(part.collected).toMatchObject({ partial: { length: matches.partial?.length } });
+  all.merge(part.collected);
+  let pauses = 0;
+  const { rows } = await all.finishInSlices(() => void pauses++);
+  expect(rows.map(({ n }) => n)).toEqual(lines.map(() => 20));
+  expect(pauses).toBe(8);
 });

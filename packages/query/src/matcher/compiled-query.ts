@@ -46,7 +46,10 @@ export interface CompiledPlan {
   on(name: string, reading: Reading): CompiledQuery;
   /** Converts matching records to result rows, and also returns the size of the rows as JSON. */
   rows(frames: PackedGroup, reading: Reading): { readonly rows: QueryRow[]; readonly bytes: number };
-  merge(partials: readonly Uint8Array[]): Uint8Array;
+  /** Merges partial results into one. With `finishes`, returns the lines that finish() parses instead. */
+  merge(partials: readonly Uint8Array[], finishes?: boolean): Uint8Array;
+  /** Like merge(), on another thread. Absent if there is none. */
+  readonly mergeInThread?: (partials: readonly Uint8Array[], finishes: boolean) => Promise<Uint8Array>;
   finish(partials: readonly Uint8Array[]): QueryRows;
 }
 
@@ -71,6 +74,8 @@ export interface CompiledQuery {
   readonly zone: TimeZone;
   /** Identifies the partition's log format, if the result depends on it. If this is set, scan() cannot be used. */
   readonly formatId?: string;
+  /** Set if the scan of one block can take too long for the event loop, and there is another thread. */
+  readonly isCostly?: boolean;
   /**
    * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
    * expression proves too expensive on these records.

@@ -2,8 +2,9 @@
 
 import { MendlogError, type RequiredTokens, type TimeWindow } from '@mendlog/core';
 import { queryError } from '../filters/query.ts';
+import type { QueryRow } from '../pipes/pipe.ts';
 import { type Collected, NO_TIME, type SearchGoal } from '../search/collector.ts';
-import type { BlockSummary, ColumnMatches } from './compiled-query.ts';
+import type { BlockSummary, ColumnMatches, QueryRows } from './compiled-query.ts';
 import type { Matches } from './matches.ts';
 
 const QUERY_ERROR = 1;
@@ -18,6 +19,19 @@ export function parseLines<Line>({ buffer, byteOffset, length }: Uint8Array): Li
   return JSON.parse(
     `[${Buffer.from(buffer, byteOffset, length).toString().trimEnd().replaceAll('\n', ',')}]`,
   );
+}
+
+/** A line of a finished aggregate: a row, a warning or a tally. */
+export type ResultLine = QueryRow | string | [string, number, number, number];
+
+export function resultOf(lines: readonly ResultLine[]): QueryRows {
+  return {
+    rows: lines.filter((line): line is QueryRow => typeof line !== 'string' && !Array.isArray(line)),
+    tallies: lines
+      .filter((line) => Array.isArray(line))
+      .map(([partition, stated, missing, unreadable]) => ({ partition, stated, missing, unreadable })),
+    warnings: lines.filter((line) => typeof line === 'string'),
+  };
 }
 
 export function checked({ buffer, byteOffset, length }: Uint8Array): Buffer {

@@ -11,6 +11,7 @@ import type { CompiledPlan, Matcher, MatchOptions } from './compiled-query.ts';
 import {
   checked,
   parseLines,
+  resultOf,
   unpack,
   unpackFrames,
   unpackRequired,
@@ -106,15 +107,6 @@ function compiledPlan(module: Search, plan: Plan): CompiledPlan {
       const { partial: lines = new Uint8Array() } = rendering(frames.partition, reading).match(frames);
       return { rows: parseLines<QueryRow>(lines), bytes: lines.length };
     },
-    finish(partials) {
-      const lines = parseLines<QueryRow | string | [string, number, number, number]>(merge(partials, true));
-      return {
-        rows: lines.filter((line): line is QueryRow => typeof line !== 'string' && !Array.isArray(line)),
-        tallies: lines
-          .filter((line) => Array.isArray(line))
-          .map(([partition, stated, missing, unreadable]) => ({ partition, stated, missing, unreadable })),
-        warnings: lines.filter((line) => typeof line === 'string'),
-      };
-    },
+    finish: (partials) => resultOf(parseLines(merge(partials, true))),
   };
 }

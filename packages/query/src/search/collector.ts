@@ -59,6 +59,8 @@ export interface Collector {
   /** What the search still needs. It narrows as a page fills. */
   readonly goal: SearchGoal;
   readonly collected: Collected;
+  /** Resolves when `collected` is small enough for a message. Undefined if it is already. */
+  compacted?(): Promise<void> | undefined;
   /** Returns an empty collector for the current goal, whose result may be merged into this one or discarded. */
   fork(): Collector;
   /** False if no record of the extent can change the result. */

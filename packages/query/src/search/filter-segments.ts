@@ -100,6 +100,8 @@ export function* filterSegments(
     // Yield here, because a part whose blocks were all skipped has not yielded yet.
     yield 0;
   }
+  const compacted = collector.compacted?.();
+  if (compacted !== undefined) yield compacted;
   return { rules: SEARCH_RULES, segments: outcomes, collected: collector.collected };
 }
 

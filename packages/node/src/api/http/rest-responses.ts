@@ -7,6 +7,7 @@ import { offHeap } from './off-heap.ts';
 import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problem-details.ts';
 import { trpcErrorSender } from './trpc-refusal.ts';
 
+export const JSON_TYPE = 'application/json; charset=utf-8';
 const REFUSED_BODY_MS = 1000;
 const SHORT_BODY_BYTES = 64 * 1024;
 
@@ -39,12 +40,7 @@ function sendProblem(response: ServerResponse, error: ErrorShape): void {
   sendJson(response, problem.status, problem, `${PROBLEM_TYPE}; charset=utf-8`);
 }
 
-export function sendJson(
-  response: ServerResponse,
-  status: number,
-  body: unknown,
-  type = 'application/json; charset=utf-8',
-): void {
+export function sendJson(response: ServerResponse, status: number, body: unknown, type = JSON_TYPE): void {
   const text = offHeap(`${JSON.stringify(body)}\n`);
   response.writeHead(status, { 'content-type': type, 'content-length': String(Buffer.byteLength(text)) });
   // A string body is sent in the same write as the headers.

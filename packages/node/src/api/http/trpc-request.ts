@@ -97,11 +97,16 @@ export async function serveTrpc({ request, response, context }: Exchange, calls:
       },
     );
   });
-  const body = await (calls.isBatch ? Promise.all(results) : (results[0] as (typeof results)[0]));
-  const text = offHeap(JSON.stringify(body));
+  // Each result is serialized when it arrives, because all of them at once could hold the event loop.
+  const texts = await Promise.all(results.map(async (result) => JSON.stringify(await result)));
+  const text = offHeap(calls.isBatch ? `[${texts.join()}]` : texts.join());
   const headers = { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
   if (errors.length === 0) response.writeHead(200, headers);
-  else response.writeHead(getHTTPStatusCode(body), { ...headers, ...retryHeaderOf(errors) });
+  else
+    response.writeHead(getHTTPStatusCode(await Promise.all(results)), {
+      ...headers,
+      ...retryHeaderOf(errors),
+    });
   response.end(text);
 }
 

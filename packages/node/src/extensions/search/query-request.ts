@@ -6,9 +6,10 @@
 import { MendlogError, UNITS_MS } from '@mendlog/core';
 import { z } from 'zod';
 import { Time } from '../../api/calls/time-input.ts';
+import { sendLargeJson } from '../../api/http/large-json.ts';
 import type { Exchange } from '../../api/http/log-body.ts';
 import { TEXT_CONTENT } from '../../api/http/openapi.ts';
-import { sendJson, sendText } from '../../api/http/rest-responses.ts';
+import { sendText } from '../../api/http/rest-responses.ts';
 import type { RestAdditions } from '../../api/http/routes.ts';
 import { QueryInput, QueryOutput } from './procedures.ts';
 import { gaugeLayoutOf, gaugeText } from './query-gauges.ts';
@@ -38,11 +39,12 @@ export const QUERY_ROUTE: RestAdditions['overrides'] = {
  * and of gaugeText().
  */
 async function serveQuery(
-  { response, context }: Exchange,
+  exchange: Exchange,
   { format = 'json', ...given }: Record<string, unknown>,
   execute: (input: Record<string, unknown>) => Promise<unknown>,
 ): Promise<void> {
-  if (format === 'json') return sendJson(response, 200, await execute(withAgesResolved(given)));
+  const { response, context } = exchange;
+  if (format === 'json') return await sendLargeJson(exchange, await execute(withAgesResolved(given)));
   if (format !== 'prometheus') throw new MendlogError('BAD_REQUEST', 'format must be json or prometheus');
   // The range ends now by default. Otherwise a record that is dated in the future would keep an alert firing until that
   // time.

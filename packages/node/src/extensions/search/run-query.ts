@@ -56,7 +56,7 @@ export async function runQuery(called: QueryScope, given: QueryInput): Promise<Q
   else {
     const aggregation = new Aggregation({ kind: 'aggregate', window: scope.window }, compiled);
     const partitions = await scope.search(q, aggregation, { timeZone, limit });
-    const { rows, warnings, tallies } = aggregation.finish();
+    const { rows, warnings, tallies } = await aggregation.finishInSlices(scope.pace);
     result = { rows, warnings, partitions, records: { tallies } };
   }
   const { warnings: own = [], records, ...rest } = result;

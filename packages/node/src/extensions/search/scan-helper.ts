@@ -1,15 +1,34 @@
-/** The interface of a helper thread that scans column blocks for this node's searches. */
-import type { Collected, ColumnMatches, PackedBlocks, SearchDefinition } from '@mendlog/query';
+/** The interface of a helper thread that scans column blocks and merges aggregates for this node's searches. */
+import { packItems } from '@mendlog/core';
+import {
+  type Collected,
+  type ColumnMatches,
+  isAggregate,
+  type Matcher,
+  type PackedBlocks,
+  type Plan,
+  type SearchDefinition,
+  termsIn,
+} from '@mendlog/query';
 
 export interface ScanJob {
   readonly definition: SearchDefinition;
   readonly blocks: PackedBlocks;
+  /** The helper never declines such a job. */
+  readonly isCostly?: boolean;
 }
 
 export interface ScanResult {
   /** For each block, the extents that are still needed to finish its scan. Undefined if a block is corrupt. */
   readonly wanted: ColumnMatches['wanted'] | undefined;
   readonly collected: Collected;
+}
+
+export interface MergeJob {
+  readonly plan: Plan;
+  /** Concatenated partial results. */
+  readonly partials: Uint8Array;
+  readonly finishes: boolean;
 }
 
 export interface ScanHelper {
@@ -21,6 +40,38 @@ export interface ScanHelper {
    * which resolves to undefined if the helper has failed, and rejects with BAD_REQUEST or TOO_LARGE.
    */
   offer(job: ScanJob, isCallerBusy: boolean): Promise<ScanResult | undefined> | undefined;
+  /** Resolves when the merges in flight have ended, apart from those that finish a query. Undefined if there are none. */
+  readonly merging?: Promise<unknown> | undefined;
+  /** Runs `CompiledPlan.merge()`. Resolves to undefined if the helper has failed, and rejects with TOO_LARGE. */
+  merge(job: MergeJob): Promise<Uint8Array | undefined>;
   /** Has the helper empty its cache, after the jobs that it holds. */
   forgetStreams?(): Promise<void>;
+}
+
+/** Each pipe, key and function can take about 10 ms on the largest block. */
+const STEPS_MAX = 6;
+const TERMS_PER_STEP = 8;
+
+/** Returns a matcher whose plans leave their long calls to the helper. If that fails, they run on this thread. */
+export function withHelper(helper: ScanHelper, matcher: Matcher): Matcher {
+  return {
+    ...matcher,
+    compilePlan(plan) {
+      const compiled = matcher.compilePlan(plan);
+      const scanned = plan.pipes.slice(0, plan.pipes.findIndex(isAggregate) + 1);
+      const steps = scanned.reduce(
+        (sum, pipe) => sum + (pipe.kind === 'stats' ? pipe.keys.length + pipe.functions.length : 1),
+        termsIn(plan).length / TERMS_PER_STEP,
+      );
+      return {
+        ...compiled,
+        ...(steps > STEPS_MAX && {
+          on: (name, reading) => ({ ...compiled.on(name, reading), isCostly: true }),
+        }),
+        mergeInThread: async (partials, finishes) =>
+          (await helper.merge({ plan, partials: packItems('', partials).bytes, finishes })) ??
+          compiled.merge(partials, finishes),
+      };
+    },
+  };
 }

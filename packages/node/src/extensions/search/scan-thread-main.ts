@@ -1,10 +1,10 @@
-/** The entry point of the thread that scans column blocks. */
+/** The entry point of the thread that scans column blocks and merges aggregates. */
 import { parentPort } from 'node:worker_threads';
 import { LIMITS, lruCache } from '@mendlog/core';
 import { planQuery, prepareSearch, scanColumns } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { ThreadCalls } from '@mendlog/transport/threads';
-import type { ScanJob, ScanResult } from './scan-helper.ts';
+import type { MergeJob, ScanJob, ScanResult } from './scan-helper.ts';
 
 const matcher = loadMatcher();
 const prepared = lruCache<string, ReturnType<typeof prepareSearch>>(LIMITS.searchesMax);
@@ -25,4 +25,8 @@ function scan({ definition, blocks }: ScanJob): ScanResult {
   }
 }
 
-if (parentPort !== null) new ThreadCalls(parentPort, { start, scan, forget: matcher.forgetStreams });
+function merge({ plan, partials, finishes }: MergeJob): Uint8Array {
+  return matcher.compilePlan(plan).merge([partials], finishes);
+}
+
+if (parentPort !== null) new ThreadCalls(parentPort, { start, scan, merge, forget: matcher.forgetStreams });

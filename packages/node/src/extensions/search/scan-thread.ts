@@ -1,8 +1,8 @@
-/** Scans column blocks in a worker thread, which all nodes in the calling thread share. */
+/** Scans column blocks and merges aggregates in a worker thread, which all nodes in the calling thread share. */
 import { availableParallelism } from 'node:os';
 import { codeOf } from '@mendlog/core';
 import { HelperThread } from '@mendlog/transport/threads';
-import type { ScanHelper, ScanJob, ScanResult } from './scan-helper.ts';
+import type { MergeJob, ScanHelper, ScanJob, ScanResult } from './scan-helper.ts';
 
 /** The smallest job that is sent to the thread. Sending a smaller one takes as long as doing it. */
 const JOB_BYTES_MIN = 4 * 1024;
@@ -16,29 +16,42 @@ const JOBS_MAX = 3;
 export class ScanThread implements ScanHelper {
   readonly #thread: HelperThread<{
     scan(job: ScanJob): ScanResult;
+    merge(job: MergeJob): Uint8Array;
     start(input: undefined): void;
     forget(input: undefined): void;
   }>;
+  readonly #takesScans: boolean;
   #declinedBytes = 0;
+  merging: Promise<unknown> | undefined;
 
-  constructor(main: URL) {
+  constructor(main: URL, takesScans = true) {
     this.#thread = new HelperThread(main, 'mendlog-scan');
+    this.#takesScans = takesScans;
   }
 
   get isIdle(): boolean {
-    return this.#thread.isReady && this.#thread.jobs === 0;
+    return this.#takesScans && this.#thread.isReady && this.#thread.jobs === 0;
   }
 
   offer(job: ScanJob, isCallerBusy: boolean): Promise<ScanResult | undefined> | undefined {
     const [thread, { buffer, length }] = [this.#thread, job.blocks.bytes];
-    if (!thread.isReady) return this.#decline(length);
-    if (length < JOB_BYTES_MIN || (thread.jobs >= JOBS_MAX && !isCallerBusy)) return undefined;
-    return thread
-      .send((calls) => calls.call('scan', job, [buffer as ArrayBuffer]))
-      .catch((thrown: unknown) => {
-        if (codeOf(thrown) === 'CLOSED') return undefined;
-        throw thrown;
-      });
+    if (!job.isCostly) {
+      if (!this.#takesScans) return undefined;
+      if (!thread.isReady) return this.#decline(length);
+      if (length < JOB_BYTES_MIN || (thread.jobs >= JOBS_MAX && !isCallerBusy)) return undefined;
+    }
+    return thread.send((calls) => calls.call('scan', job, [buffer as ArrayBuffer])).catch(rethrowQueryError);
+  }
+
+  merge(job: MergeJob): Promise<Uint8Array | undefined> {
+    const merged = this.#thread.send((calls) => calls.call('merge', job)).catch(rethrowQueryError);
+    if (job.finishes) return merged;
+    // The thread works in order, so the last merge ends last.
+    const merging = Promise.allSettled([merged]).then(() => {
+      if (this.merging === merging) this.merging = undefined;
+    });
+    this.merging = merging;
+    return merged;
   }
 
   async forgetStreams(): Promise<void> {
@@ -56,6 +69,13 @@ export class ScanThread implements ScanHelper {
   }
 }
 
-/** The shared scan thread, or undefined on a single core. */
-export const scanThread =
-  availableParallelism() > 1 ? new ScanThread(new URL('./scan-thread-main.ts', import.meta.url)) : undefined;
+/** Any other error is the thread's own, and the caller does the work instead. */
+function rethrowQueryError(thrown: unknown): undefined {
+  if (codeOf(thrown) === 'BAD_REQUEST' || codeOf(thrown) === 'TOO_LARGE') throw thrown;
+}
+
+/** The shared scan thread. On a single core it takes only the work that would hold the event loop. */
+export const scanThread = new ScanThread(
+  new URL('./scan-thread-main.ts', import.meta.url),
+  availableParallelism() > 1,
+);

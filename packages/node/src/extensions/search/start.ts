@@ -10,7 +10,7 @@ import { searchOnNode } from './handlers.ts';
 import { localNames, partitionsMatching, partitionsWithPrefix } from './partition-names.ts';
 import type { searchCalls } from './peer-calls.ts';
 import type { search } from './procedures.ts';
-import type { ScanHelper } from './scan-helper.ts';
+import { type ScanHelper, withHelper } from './scan-helper.ts';
 import { scheduleWarmUp } from './warm-up.ts';
 
 export interface SearchPorts {
@@ -31,9 +31,10 @@ export interface Search {
 
 export function startSearch(
   host: HostWith<typeof searchCalls>,
-  { matcher, scanHelper, bytesNow }: SearchPorts,
+  { matcher: own, scanHelper, bytesNow }: SearchPorts,
 ): Search {
   const { store, records } = host;
+  const matcher = scanHelper ? withHelper(scanHelper, own) : own;
   const replicaFilter = new ReplicaFilter({ ...host, matcher, scanHelper });
   const entries = store.supports.listKeys ? records.entries : undefined;
   const searches = new SearchCoordinator({ ...host, matcher, entries, replicaFilter });

@@ -15,7 +15,7 @@ import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.ts';
 import { Proposer } from '../../../src/extensions/conditional-writes/proposer.ts';
-import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.ts';
+import { ScanThread } from '../../../src/extensions/search/scan-thread.ts';
 import { stateKeyOf } from '../../../src/quorum/compare-and-set-register.ts';
 
 const SECRET = 'hunter2hunter2';
@@ -70,7 +70,7 @@ test.each([
     await cluster.start('n3');
     const forgotten = vi.spyOn(ScanThread.prototype, 'forgetStreams');
     await client.cluster.wipe();
-    expect(forgotten).toHaveBeenCalledTimes(scanThread === undefined ? 0 : 3);
+    expect(forgotten).toHaveBeenCalledTimes(3);
     forgotten.mockRestore();
     expect(filesWithSecret(cluster)).toEqual([]);
 

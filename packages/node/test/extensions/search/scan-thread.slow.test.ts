@@ -1,8 +1,9 @@
-import { ALL_TIME, packColumnParts } from '@mendlog/query';
+import { ALL_TIME, packColumnParts, planQuery, timeZoneNamed } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
+import { withHelper } from '../../../src/extensions/search/scan-helper.ts';
 import { ScanThread } from '../../../src/extensions/search/scan-thread.ts';
 
 const LINES = 12_000;
@@ -54,6 +55,18 @@ test('scan thread: starts on demand, and accepts only jobs that it can start soo
   const counted = { wanted: [[]], collected: { hits: { length: LINES / 150 } } };
   expect(results).toMatchObject([counted, counted, counted, undefined, counted]);
   await expect(thread.offer(jobOf('('), false)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+});
+
+test('scan thread: takes the scans of a costly query at once, even on a single core', async () => {
+  const main = new URL('../../../src/extensions/search/scan-thread-main.ts', import.meta.url);
+  const thread = new ScanThread(main, false);
+  const isCostly = (query: string) =>
+    withHelper(thread, loadMatcher()).compilePlan(planQuery(query)).on('p', timeZoneNamed()).isCostly;
+  expect(isCostly('error | stats by (a, b) count(), sum(c)')).toBeUndefined();
+  expect(isCostly(`* ${'| extract "<a>" '.repeat(6)}| count()`)).toBe(true);
+  const result = await thread.offer({ ...jobOf('err:timeout'), isCostly: true }, false);
+  expect(result).toMatchObject({ collected: { hits: { length: LINES / 150 } } });
+  expect(thread.offer(jobOf('err:timeout'), true)).toBeUndefined();
 });
 
 test('scan thread: keeps the streams of a block until it is told to forget them', async () => {

@@ -80,12 +80,13 @@ export class FilterDispatch {
   }
 
   async #finish(nodes: readonly string[], batch: AgreedRow[], confirmed: Set<AgreedRow>): Promise<void> {
-    const { collector } = this.#request;
+    const { collector, caller } = this.#request;
     for (let left = batch; ;) {
       left = left.filter((segment) => collector.wants(segment));
       if (left.length === 0) return;
       const response = await this.#firstResponse(nodes, this.#requestFor(left));
       if (response === undefined) return;
+      await this.#parts.replicaFilter.pace(caller);
       collector.merge(response.collected);
       for (const [i, segment] of left.splice(0, response.segments.length).entries()) {
         segment.exactTimes ??= response.segments[i]?.times;

@@ -70,8 +70,10 @@ export class ReplicaFilter {
 
   /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
   async turn(caller: Caller): Promise<void> {
-    const { runtime, load } = this.#options;
+    const { runtime, load, scanHelper } = this.#options;
     this.#lastTurn = this.#lastTurn.then(async () => {
+      // Otherwise partial results could pile up faster than they are merged.
+      if (scanHelper?.merging !== undefined) await scanHelper.merging;
       const askedMs = runtime.now();
       if (!load.isIdle()) this.#pausesUntilMs = runtime.now() + AFTER_WRITE_MS;
       await (askedMs < this.#pausesUntilMs && this.#isSliceOver
@@ -151,25 +153,26 @@ export class ReplicaFilter {
   }
 
   get #isSliceOver(): boolean {
-    return this.#options.runtime.now() >= this.#sliceEndMs;
+    const { runtime, scanHelper } = this.#options;
+    return runtime.now() >= this.#sliceEndMs || scanHelper?.merging !== undefined;
   }
 
   /**
-   * Returns a scanner that shares column blocks with the helper thread. While writes are in flight, the helper gets all
-   * of them.
+   * Returns a scanner that shares column blocks with the helper thread. While writes are in flight, or if the query is
+   * costly, the helper gets all of them.
    */
   #scannerFor({ query, detection }: SearchText): ColumnScanner {
     const { runtime, scanHelper } = this.#options;
     const isBusy = (): boolean => runtime.now() < this.#pausesUntilMs;
     return function* (search, blocks) {
-      const { partition, collector } = search;
+      const [{ partition, collector }, { isCostly = false }] = [search, search.compiled];
       // A search for a page of hits is not split between the threads, because its first hits rule out the other blocks.
       const isWorthSplitting = scanHelper?.isIdle || blocks.ends.length >= SPLIT_BLOCKS_MIN;
-      const sharesHalf = isWorthSplitting && !isBusy() && collector.goal.kind !== 'hits';
+      const sharesHalf = isWorthSplitting && !isCostly && !isBusy() && collector.goal.kind !== 'hits';
       const [offered, kept] = splitBlocks(blocks, sharesHalf ? blocks.ends.length >> 1 : 0);
       const bytes = offered.bytes.length;
       const helping = scanHelper?.offer(
-        { definition: { partition, query, detection, goal: collector.goal }, blocks: offered },
+        { definition: { partition, query, detection, goal: collector.goal }, blocks: offered, isCostly },
         isBusy(),
       );
       if (helping === undefined) return yield* scanColumns(search, blocks);

@@ -51,7 +51,7 @@ export async function diagnose(
   if (partitions.length === 0)
     return { warnings: ['no partition matches'], mistakes: ['no partition matches'] };
   const evidence = new Evidence(scope, partitions);
-  const tallies = 'hits' in records ? talliesOf(evidence, records.hits) : records.tallies;
+  const tallies = 'hits' in records ? await talliesOf(evidence, records.hits) : records.tallies;
   const answer = {
     text,
     pipeline: parsePipeline(text),
@@ -78,7 +78,7 @@ export async function diagnoseFilter(
   { partitions, next, hits }: Pick<Answered, 'partitions' | 'next'> & { readonly hits: readonly Hit[] },
 ): Promise<string[]> {
   const evidence = new Evidence(scope, partitions);
-  const [pipeline, tallies] = [parsePipeline(text), talliesOf(evidence, hits)];
+  const [pipeline, tallies] = [parsePipeline(text), await talliesOf(evidence, hits)];
   const answer = { text, pipeline, rows: [], tallies, isPartial: next !== undefined };
   return (await allWarnings(evidence, answer, [])).warnings;
 }
@@ -89,7 +89,7 @@ async function allWarnings(
   further: readonly Check[],
 ): Promise<Diagnosis> {
   await evidence.takeSamples();
-  const partitions = selectedPartitions(evidence, answer);
+  const partitions = await selectedPartitions(evidence, answer);
   const hints = new Map(
     pipelineHints(answer.text, answer.pipeline).map((hint) => [
       hint.provided === undefined ? (hint.where ?? hint.message) : hint.message,
@@ -133,19 +133,23 @@ async function isExcused(
 }
 
 /** The partitions that the filter does not exclude by name. */
-function selectedPartitions(
+async function selectedPartitions(
   { scope, partitions, samples }: Evidence,
   { pipeline }: Answer,
-): readonly string[] {
+): Promise<readonly string[]> {
   const operands = partitionFilter(pipeline.filter);
   const sample = [...samples.values()].find(({ frames }) => frames.ends.length > 0);
   if (operands.length === 0 || sample === undefined) return partitions;
   const plan = scope.matcher.compilePlan({ ...planQuery('*'), filter: { kind: 'and', operands } });
   // The filter tests only the partition name, so any record will do as its input.
   const frames = packItems('', [itemAt(sample.frames, 0)]);
-  return partitions.filter(
-    (name) => plan.on(scope.shownName(name), timeZoneNamed()).match(frames).positions.length > 0,
-  );
+  const selected: string[] = [];
+  for (const name of partitions) {
+    await scope.pace();
+    if (plan.on(scope.shownName(name), timeZoneNamed()).match(frames).positions.length > 0)
+      selected.push(name);
+  }
+  return selected;
 }
 
 async function hintWarnings(

@@ -5,12 +5,14 @@
 
 import { frameVersion, itemAt, type PackedGroup, packItems, readFrame, type TimeWindow } from '@mendlog/core';
 import {
+  Aggregation,
   ALL_TIME,
   type CompiledPlan,
   type Hit,
   PartitionFinder,
   planQuery,
   type Reading,
+  scanFrames,
 } from '@mendlog/query';
 import type { QueryScope } from '../query-scope.ts';
 import type { Searched } from './findings.ts';
@@ -72,12 +74,18 @@ export class Evidence {
       .match(frames, { window });
   }
 
-  aggregate(query: string, hits: readonly Hit[]): ReturnType<CompiledPlan['finish']> {
-    const partials = [...new Set(hits.map(({ partition }) => partition))].flatMap((partition) => {
-      const frames = hits.filter((hit) => hit.partition === partition).map(({ frame }) => frame);
-      return this.match(query, packItems(partition, frames)).partial ?? [];
-    });
-    return this.#plan(query).finish(partials);
+  async aggregate(query: string, hits: readonly Hit[]): Promise<ReturnType<Aggregation['finish']>> {
+    const [{ shownName, readingOf, pace }, plan] = [this.scope, this.#plan(query)];
+    const collector = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, plan);
+    for (const [partition, own] of Map.groupBy(hits, (hit) => hit.partition)) {
+      const [compiled, frames] = [
+        plan.on(shownName(partition), readingOf(partition)),
+        own.map(({ frame }) => frame),
+      ];
+      for (const _ of scanFrames({ partition, compiled, collector }, packItems(partition, frames)))
+        await pace();
+    }
+    return await collector.finishInSlices(pace);
   }
 
   /** The partitions whose samples have a match. */

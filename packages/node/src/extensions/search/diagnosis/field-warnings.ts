@@ -118,7 +118,7 @@ async function unknownWarnings(
   ]);
   const absent = unknown.filter((_, i) => earlier[i]?.length === 0).map(({ field }) => field);
   if (page.hits.length === 0) return [];
-  const names = evidence.aggregate(NAMING, page.hits).rows.map(({ name }) => String(name));
+  const names = (await evidence.aggregate(NAMING, page.hits)).rows.map(({ name }) => String(name));
   return unknown
     .filter(({ field }) => !names.some((name) => coversField(field, name)))
     .map(({ field }) => {

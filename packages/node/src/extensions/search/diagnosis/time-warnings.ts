@@ -33,7 +33,7 @@ const STATES_TIME = 'NOT _time_fallback:missing';
 const DELIVERY_MS = 60_000;
 
 /** Counts a page's matches by partition and by the source of their time. A partition may have several tallies. */
-export function talliesOf(evidence: Evidence, hits: readonly Hit[]): TimeTally[] {
+export async function talliesOf(evidence: Evidence, hits: readonly Hit[]): Promise<TimeTally[]> {
   const [tallies, doubtful]: [TimeTally[], Hit[]] = [[], []];
   for (const hit of hits) {
     if (hit.eventTimeMs === readFrame(hit.frame).timeMs) doubtful.push(hit);
@@ -47,7 +47,7 @@ export function talliesOf(evidence: Evidence, hits: readonly Hit[]): TimeTally[]
   }
   return doubtful.length === 0
     ? tallies
-    : [...tallies, ...evidence.aggregate('* | count()', doubtful).tallies];
+    : [...tallies, ...(await evidence.aggregate('* | count()', doubtful)).tallies];
 }
 
 /** Warns if records in the result use their write time because they have no readable time of their own. */

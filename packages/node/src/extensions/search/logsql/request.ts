@@ -16,6 +16,7 @@ import {
 } from '@mendlog/query';
 import { type CallContext, handleAdmitted } from '../../../api/calls/call-pipeline.ts';
 import type { Exchange } from '../../../api/http/log-body.ts';
+import { listInSlices } from '../../../common/in-slices.ts';
 import { type QueryResult, search } from '../procedures.ts';
 import type { Parameters } from './parameters.ts';
 
@@ -97,6 +98,7 @@ export class LogsqlRequest {
   async aggregate(pipes: readonly (WrittenPipe | string)[], range?: TimeWindow): Promise<Aggregate> {
     const { names, ...query } = this.translate(pipes, range);
     const { rows, warnings, mistakes } = await this.run(query, this.exchange.context);
-    return { warnings, mistakes, rows: rows.map((row) => new Map(names.entriesOf(row))) };
+    const named = rows.values().map((row) => new Map(names.entriesOf(row)));
+    return { warnings, mistakes, rows: await listInSlices(this.exchange.context.clock, named) };
   }
 }

@@ -5,6 +5,7 @@ import { admitRequest } from '../../../api/calls/call-pipeline.ts';
 import { errorShapeOf } from '../../../api/calls/error-shape.ts';
 import { methodNotAllowed } from '../../../api/http/find-route.ts';
 import { hasBody } from '../../../api/http/json-body.ts';
+import { sendLargeJson } from '../../../api/http/large-json.ts';
 import type { Exchange } from '../../../api/http/log-body.ts';
 import { mediaTypeOf, readJsonBytes, unsupported } from '../../../api/http/request-body.ts';
 import { refuse, sendJson } from '../../../api/http/rest-responses.ts';
@@ -67,7 +68,7 @@ export const LOGSQL_API: Subtree = {
       expectNoTenant(request);
       const parameters = new Parameters([...(await formOf(exchange)), ...query], Date.now());
       const result = await route(exchange, parameters);
-      if (result !== undefined) sendJson(response, 200, result);
+      if (result !== undefined) await sendLargeJson(exchange, result);
     } catch (thrown) {
       if (!response.headersSent) return refuse(request, response, thrown, sendError);
       // Only a broken response tells the client that rows are missing.

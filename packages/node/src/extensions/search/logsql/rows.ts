@@ -1,9 +1,11 @@
 /** `/select/logsql/query`: all matching rows, as lines of JSON or as CSV. */
 
+import { MendlogError } from '@mendlog/core';
 import { ALL_RECORDS, fieldUse, logsqlName, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
 import { withinRateLimit } from '../../../api/calls/json-subscription.ts';
 import { StreamedResponse } from '../../../api/http/streamed-response.ts';
+import { inSlices } from '../../../common/in-slices.ts';
 import { invalid } from './parameters.ts';
 import type { LogsqlRequest, WrittenPipe } from './request.ts';
 import { fieldNames } from './values.ts';
@@ -14,6 +16,9 @@ interface Format {
   lineOf(entries: readonly [string, string][]): string;
 }
 
+/** As many as a spreadsheet has. */
+const CSV_COLUMNS_MAX = 16_384;
+
 export async function sendRows(request: LogsqlRequest): Promise<void> {
   const { parameters, exchange } = request;
   const limit = parameters.count('limit');
@@ -21,14 +26,18 @@ export async function sendRows(request: LogsqlRequest): Promise<void> {
   const query = request.translate(pipesOf(request, skipped + left));
   const { type, header, lineOf } = await formatOf(request);
   const [context, stream] = [exchange.streamed('finite'), new StreamedResponse(exchange.response, type)];
-  for (let [cursor, start]: [string | undefined, string] = [undefined, header]; ; start = '') {
+  for (let [cursor, start]: [string | undefined, string] = [undefined, header]; ;) {
     const { rows, next, mistakes, partitions } = await request.run(query, context, cursor);
     // The response has no place for a warning, so an empty one would hide the mistake.
     if (mistakes !== undefined && rows.length === 0 && next === undefined && partitions.length > 0)
       throw invalid(`nothing matches: ${mistakes.join('; ')}`);
     const shown = rows.slice(skipped, skipped + left);
     [skipped, left, cursor] = [Math.max(0, skipped - rows.length), left - shown.length, next];
-    await stream.write(start + shown.map((row) => lineOf(query.names.entriesOf(row))).join(''));
+    const lines = shown.values().map((row) => lineOf(query.names.entriesOf(row)));
+    for await (const slice of inSlices(context.clock, lines)) {
+      await stream.write(start + slice.join(''));
+      start = '';
+    }
     if (cursor === undefined || left === 0) break;
     await withinRateLimit(context, stream.signal);
   }
@@ -61,11 +70,16 @@ async function formatOf(request: LogsqlRequest): Promise<Format> {
   const isFixed =
     request.pipes.some(({ kind }) => kind === 'stats') && !named.some((name) => name.endsWith('*'));
   // A name in `fields` also covers the fields below it.
-  const found = isFixed ? named : (await fieldNames(request)).values.map(({ value }) => value).sort();
-  const columns = [...new Set([...named.filter((name) => found.includes(name)), ...found])];
+  const found = isFixed ? named : (await fieldNames(request)).values.map(({ value }) => value);
+  if (found.length > CSV_COLUMNS_MAX)
+    throw new MendlogError(
+      'TOO_LARGE',
+      `CSV has at most ${CSV_COLUMNS_MAX} columns; select them with | fields`,
+    );
+  const columns = [...new Set([...named.filter((name) => found.includes(name)), ...found.toSorted()])];
   // A negative number is no formula.
-  const cellOf = (text = ''): string | number =>
-    text !== '' && String(Number(text)) === text ? Number(text) : text;
+  const cellOf = (text: string | undefined): string | number | undefined =>
+    text && String(Number(text)) === text ? Number(text) : text;
   return {
     type: 'text/csv; charset=utf-8',
     header: stringify([columns], SPREADSHEET_CSV),

@@ -12,6 +12,7 @@ import {
   quote,
   type StatsPipe,
 } from '@mendlog/query';
+import { groupInSlices, listInSlices, sortInSlices } from '../../../common/in-slices.ts';
 import { invalid, type Parameters } from './parameters.ts';
 import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.ts';
 import { HITS } from './values.ts';
@@ -37,18 +38,18 @@ interface Sample {
 }
 
 export async function hits(request: LogsqlRequest): Promise<object> {
-  const { parameters } = request;
+  const [{ parameters }, { clock }] = [request, request.exchange.context];
   const [{ stepMs, window, key }, fields] = [stepsOf(parameters), [...new Set(parameters.list('field'))]];
   const stats = `stats by (${[key, ...fields.map(quote)].join(', ')}) count() as ${HITS}`;
   const { rows, warnings } = await request.aggregate([...request.recordPipes, stats], window);
   const timeOf = (row: Aggregate['rows'][number]): number => Date.parse(row.get('_time') ?? '');
   const totalOf = (own: Aggregate['rows']): number =>
     own.reduce((sum, row) => sum + Number(row.get(HITS)), 0);
-  const groups = [
-    ...Map.groupBy(rows, (row) => JSON.stringify(fields.map((name) => [name, row.get(name) ?? '']))),
-  ]
-    .map(([id, own]) => ({ id, own, total: totalOf(own) }))
-    .sort((a, b) => b.total - a.total);
+  const byId = await groupInSlices(clock, rows, (row) =>
+    JSON.stringify(fields.map((name) => [name, row.get(name) ?? ''])),
+  );
+  const totalled = byId.entries().map(([id, own]) => ({ id, own, total: totalOf(own) }));
+  const groups = await sortInSlices(clock, await listInSlices(clock, totalled), (a, b) => b.total - a.total);
   const others = groups.splice(parameters.count('fields_limit') ?? NO_LIMIT).flatMap(({ own }) => own);
   if (others.length > 0) groups.push({ id: '[]', own: others, total: totalOf(others) });
   // The rows are in the order of their times.
@@ -64,11 +65,10 @@ export async function hits(request: LogsqlRequest): Promise<object> {
       'TOO_LARGE',
       `the result has over ${POINTS_MAX} points; use a longer step or fields_limit`,
     );
-  const timestamps = Array.from({ length }, (_, i) =>
-    new Date(fromMs + i * stepMs).toISOString().replace('.000', ''),
-  );
-  const series = groups
-    .sort((a, b) => (a.id < b.id ? -1 : 1))
+  const textOf = (step: number): string => new Date(fromMs + step * stepMs).toISOString().replace('.000', '');
+  const timestamps = await listInSlices(clock, Array(length).keys().map(textOf));
+  const series = (await sortInSlices(clock, groups, (a, b) => (a.id < b.id ? -1 : 1)))
+    .values()
     .map(({ id, own, total }) => {
       const values = timestamps.map(() => 0);
       for (const row of own) {
@@ -112,9 +112,9 @@ export async function statsQueryRange(request: LogsqlRequest): Promise<object> {
   });
   const { rows, warnings } = await request.aggregate(pipes, window);
   if (rows.some((row) => !row.has('_time'))) throw invalid('the pipes after stats must keep _time');
-  const result = [
-    ...Map.groupBy(samplesOf(rows, labels), ({ metric }) => JSON.stringify(metric)).values(),
-  ].map((samples) => ({
+  const { clock } = request.exchange.context;
+  const series = await groupInSlices(clock, samplesOf(rows, labels), ({ metric }) => JSON.stringify(metric));
+  const result = series.values().map((samples) => ({
     metric: samples[0]?.metric,
     values: samples
       .map(({ time = '', value }) => [Date.parse(time) / 1000, value] as const)
@@ -173,8 +173,8 @@ function labelsOf(pipes: readonly WrittenPipe[]): string[] {
 }
 
 /** One sample for each result in each row. */
-function samplesOf(rows: Aggregate['rows'], labels: readonly string[]): Sample[] {
-  return rows.flatMap((row) => {
+function samplesOf(rows: Aggregate['rows'], labels: readonly string[]): IteratorObject<Sample> {
+  return rows.values().flatMap((row) => {
     const own = Object.fromEntries(labels.map((name) => [name, row.get(name) ?? '']));
     return [...row]
       .filter(([name]) => name !== '_time' && !labels.includes(name))

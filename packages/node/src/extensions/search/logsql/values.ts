@@ -1,6 +1,7 @@
 /** The LogsQL routes that list names and values with their counts. A partition is a stream, whose one field is `partition`. */
 
 import { escapeRegex, quote } from '@mendlog/query';
+import { listInSlices, sortInSlices } from '../../../common/in-slices.ts';
 import type { LogsqlRequest } from './request.ts';
 
 interface Counted {
@@ -20,10 +21,10 @@ export async function fieldNames(request: LogsqlRequest): Promise<Values> {
   const query = request.translate([...request.pipes, 'field_names']);
   const { rows, warnings } = await request.run(query, request.exchange.context);
   const { names } = request.translate(request.pipes);
-  const values = rows.flatMap((row) =>
-    names.namesOf(String(row.name)).map((value) => ({ value, hits: Number(row.hits) })),
-  );
-  return { values: mostFirst(containing(request, values)), warnings };
+  const values = rows
+    .values()
+    .flatMap((row) => names.namesOf(String(row.name)).map((value) => ({ value, hits: Number(row.hits) })));
+  return { values: await mostFirst(request, values), warnings };
 }
 
 export function fieldValues(request: LogsqlRequest): Promise<Values> {
@@ -37,7 +38,7 @@ export function streams(request: LogsqlRequest): Promise<Values> {
 export async function streamFieldNames(request: LogsqlRequest): Promise<Values> {
   const { rows, warnings } = await request.aggregate([...request.pipes, `stats count() as ${HITS}`]);
   const hits = Number(rows[0]?.get(HITS));
-  return { values: containing(request, hits > 0 ? [{ value: 'partition', hits }] : []), warnings };
+  return { values: await mostFirst(request, hits > 0 ? [{ value: 'partition', hits }] : []), warnings };
 }
 
 export async function streamFieldValues(request: LogsqlRequest): Promise<Values> {
@@ -54,15 +55,16 @@ async function valuesOf(request: LogsqlRequest, field: string, limit: number | u
       ? `stats by (${name}) count() as ${HITS}`
       : `top ${limit} by (${name}) hits as ${HITS}`,
   ]);
-  const values = rows.map((row) => ({ value: row.get(field) ?? '', hits: Number(row.get(HITS)) }));
-  return { values: mostFirst(containing(request, values)), warnings };
+  const values = rows.values().map((row) => ({ value: row.get(field) ?? '', hits: Number(row.get(HITS)) }));
+  return { values: await mostFirst(request, values), warnings };
 }
 
-function containing({ parameters }: LogsqlRequest, values: Counted[]): Counted[] {
-  const part = parameters.text('filter') ?? '';
-  return values.filter(({ value }) => value.includes(part));
-}
-
-function mostFirst(values: Counted[]): Counted[] {
-  return values.sort((a, b) => b.hits - a.hits || (a.value < b.value ? -1 : 1));
+/** Also applies the parameter `filter`. */
+async function mostFirst(
+  { parameters, exchange }: LogsqlRequest,
+  values: Iterable<Counted>,
+): Promise<Counted[]> {
+  const [part, { clock }] = [parameters.text('filter') ?? '', exchange.context];
+  const kept = (await listInSlices(clock, values)).filter(({ value }) => value.includes(part));
+  return await sortInSlices(clock, kept, (a, b) => b.hits - a.hits || (a.value < b.value ? -1 : 1));
 }

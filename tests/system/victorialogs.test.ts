@@ -1,13 +1,16 @@
 // The API of VictoriaLogs beside the real one, and with its real clients. docs/grafana.md lists the intended differences.
-import { spawn } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { createClient } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
-import { Nodes } from '@mendlog/test-support/nodes';
+import { listenLocally } from '@mendlog/test-support/listen';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { beforeAll, expect, test } from 'vitest';
@@ -15,7 +18,7 @@ import { inKit, install } from '../../bench/src/comparison/kits.ts';
 import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.ts';
 
 type Panel = { targets: [{ queryType: string; expr: string }] };
-type Alerts = { data: { alerts: { state: string; name: string; labels: Record<string, string> }[] } };
+type Alert = { endsAt: string; labels: Record<string, string> };
 
 const START_MS = 1_798_000_000_000;
 const COUNT = 3000;
@@ -194,6 +197,24 @@ function run(program: string, args: string[], cwd: string) {
   };
 }
 
+/** Like Alertmanager, it takes alerts with the same labels for one. An alert that is not sent again does not expire. */
+async function startAlertmanager() {
+  const firing = new Map<string, string>();
+  const server = createServer(async (request, response) => {
+    for (const { labels, endsAt } of (await json(request).catch(() => [])) as Alert[]) {
+      const id = JSON.stringify(Object.entries(labels).sort());
+      if (Date.parse(endsAt) > Date.now()) firing.set(id, `${labels.alertname} ${labels.host}`);
+      else firing.delete(id);
+    }
+    response.end();
+  });
+  return {
+    url: await listenLocally(server),
+    firing: () => [...firing.values()].sort(),
+    [Symbol.dispose]: () => server.close().closeAllConnections(),
+  };
+}
+
 beforeAll(() => {
   install('victorialogs');
   install('vmalert');
@@ -246,12 +267,25 @@ test('VictoriaLogs API: every route responds as the real one does, also while a 
   }
 });
 
-test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and a tail of vlogscli misses nothing', async () => {
+test("VictoriaLogs API: while a node is killed, the production guide's vmalerts fire and resolve, and a tail of vlogscli misses nothing", async () => {
   using folder = temporaryFolder();
   const port = await freeBasePort();
-  await using nodes = new Nodes(folder.path, port);
-  await nodes.start();
-  const client = createClient({ nodes: Object.values(nodes.urls) });
+  const inFolder = (name: string) => join(folder.path, name);
+  const [openssl = ''] =
+    /openssl rand.*?-out cert\.pem/s.exec(docBlocks('production.md', 'sh').join('')) ?? [];
+  execSync(openssl.replaceAll('10.0.0.', '127.0.0.'), { cwd: folder.path, stdio: 'pipe' });
+  await using nodes = new Nodes(folder.path, port, () => ({
+    MENDLOG_SECRET_FILE: inFolder('secret'),
+    MENDLOG_TLS_CERT_FILE: inFolder('cert.pem'),
+    MENDLOG_TLS_KEY_FILE: inFolder('key.pem'),
+  }));
+  await Promise.all(NODE_IDS.map((id) => nodes.startAlone(id)));
+  for (const url of Object.values(nodes.urls))
+    await expect
+      .poll(async () => (await fetch(`${url}/readyz?synced=true`)).ok, { timeout: 30_000 })
+      .toBe(true);
+  const secret = readFileSync(inFolder('secret'), 'utf8').trim();
+  const client = createClient({ nodes: Object.values(nodes.urls), secret });
   await using _closing = { [Symbol.asyncDispose]: () => client.close() };
   const api = client.partition('api');
   const line = (host: string, level: number, responseTime: number, n = -1) => ({
@@ -264,27 +298,26 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
   await api.append(line('web1', 30, 5));
 
   const [rules = ''] = docBlocks('grafana.md', 'yaml');
-  writeFileSync(join(folder.path, 'rules.yml'), rules.replace('interval: 1m', 'interval: 500ms'));
-  const address = `127.0.0.1:${port}`;
-  const flags = [
-    '-rule=rules.yml',
-    `-datasource.url=${nodes.urls.node1}`,
-    '-datasource.queryTimeout=30s',
-    '-notifier.blackhole',
-    '-rule.evalDelay=0s',
-    `-httpListenAddr=${address}`,
-  ];
-  await using vmalert = run(inKit('vmalert', 'bin/vmalert'), flags, folder.path);
-  const firing = async () => {
-    const { data }: Alerts = JSON.parse(await answerOf(`http://${address}/api/v1/alerts`));
-    return data.alerts
-      .filter(({ state }) => state === 'firing')
-      .map(({ name, labels }) => `${name} ${labels.host}`)
-      .sort();
-  };
+  writeFileSync(inFolder('rules.yml'), rules.replace('interval: 1m', 'interval: 1s'));
+  const { token } = await client.createToken('vmalert', { read: ['*'] });
+  writeFileSync(inFolder('vmalert.token'), `${token}\n`);
+  using alertmanager = await startAlertmanager();
+  const { firing } = alertmanager;
+  const unit = readFileSync(join(import.meta.dirname, '../../ops/systemd/mendlog-vmalert.service'), 'utf8');
+  await using running = new AsyncDisposableStack();
+  const [orphan, ...survivors] = NODE_IDS.map((id, i) => {
+    const flags = (/^ExecStart=\S+ (.*)/m.exec(unit)?.[1] ?? '')
+      .replaceAll('/etc/mendlog/', '')
+      .replace(/\$\{MENDLOG_LISTEN\}/, new URL(nodes.urls[id]).host)
+      .replace(/\$\{ALERTMANAGER\}/, alertmanager.url)
+      .replace(':8880', `:${port + 4 + i}`)
+      .split(' ');
+    const impatient = [...flags, '-datasource.queryTimeout=30s', '-rule.evalDelay=0s'];
+    return running.use(run(inKit('vmalert', 'bin/vmalert'), impatient, folder.path));
+  });
   await using cli = run(
     inKit('victorialogs', 'bin/vlogscli'),
-    [`-datasource.url=${nodes.urls.node1}/select/logsql/query`],
+    [`-datasource.url=${nodes.urls.node3}/select/logsql/query`, `-header=Authorization: Bearer ${token}`],
     folder.path,
   );
   const printed = (text: string) =>
@@ -295,9 +328,9 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
 
   const count = 400;
   for (let n = 0; n < count; n++) {
-    await api.append(n % 2 ? line('web2', 50, 900, n) : line('web1', 30, 5, n));
+    await api.append(n % 2 && n > 100 ? line('web2', 50, 900, n) : line('web1', 30, 5, n));
     if (n === 0) await printed('line-0-');
-    if (n === 100) void nodes.signal('node3', 'SIGKILL');
+    if (n === 100) void nodes.signal('node1', 'SIGKILL');
   }
   await expect.poll(firing, { timeout: 30_000 }).toEqual(['ManyErrors web2', 'SlowResponses web2']);
   await printed(`line-${count - 1}-`);
@@ -307,5 +340,6 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
 
   await api.appendAll(Array.from({ length: 30_000 }, () => ({ ...line('web2', 30, 5), msg: 'fine' })));
   await expect.poll(firing, { timeout: 30_000 }).toEqual([]);
-  expect(vmalert.output().match(/.*\terror\t.*/g)).toBeNull();
+  expect(orphan?.output()).toContain('connection refused');
+  expect(survivors.map(({ output }) => output().match(/.*\terror\t.*/g))).toEqual([null, null]);
 });

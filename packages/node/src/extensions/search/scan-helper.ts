@@ -1,4 +1,4 @@
-/** The interface of a helper thread that scans column blocks and merges aggregates for this node's searches. */
+/** The interface of a helper thread that scans blocks and merges aggregates, and the choice of what it must take. */
 import { packItems } from '@mendlog/core';
 import {
   type Collected,
@@ -6,6 +6,7 @@ import {
   isAggregate,
   type Matcher,
   type PackedBlocks,
+  type Pipe,
   type Plan,
   type SearchDefinition,
   termsIn,
@@ -51,6 +52,12 @@ export interface ScanHelper {
 /** Each pipe, key and function can take about 10 ms on the largest block. */
 const STEPS_MAX = 6;
 const TERMS_PER_STEP = 8;
+const SORTED_ROWS_PER_STEP = 2000;
+
+function stepsOf(pipe: Pipe): number {
+  if (pipe.kind === 'sort') return 1 + (pipe.offset + pipe.limit) / SORTED_ROWS_PER_STEP;
+  return pipe.kind === 'stats' ? pipe.keys.length + pipe.functions.length : 1;
+}
 
 /** Returns a matcher whose plans leave their long calls to the helper. If that fails, they run on this thread. */
 export function withHelper(helper: ScanHelper, matcher: Matcher): Matcher {
@@ -59,10 +66,7 @@ export function withHelper(helper: ScanHelper, matcher: Matcher): Matcher {
     compilePlan(plan) {
       const compiled = matcher.compilePlan(plan);
       const scanned = plan.pipes.slice(0, plan.pipes.findIndex(isAggregate) + 1);
-      const steps = scanned.reduce(
-        (sum, pipe) => sum + (pipe.kind === 'stats' ? pipe.keys.length + pipe.functions.length : 1),
-        termsIn(plan).length / TERMS_PER_STEP,
-      );
+      const steps = scanned.reduce((sum, pipe) => sum + stepsOf(pipe), termsIn(plan).length / TERMS_PER_STEP);
       return {
         ...compiled,
         ...(steps > STEPS_MAX && {

@@ -64,6 +64,7 @@ test('scan thread: takes the scans of a costly query at once, even on a single c
     withHelper(thread, loadMatcher()).compilePlan(planQuery(query)).on('p', timeZoneNamed()).isCostly;
   expect(isCostly('error | stats by (a, b) count(), sum(c)')).toBeUndefined();
   expect(isCostly(`* ${'| extract "<a>" '.repeat(6)}| count()`)).toBe(true);
+  expect(['* | sort by (a)', '* | sort by (a) | limit 100'].map(isCostly)).toEqual([true, undefined]);
   const result = await thread.offer({ ...jobOf('err:timeout'), isCostly: true }, false);
   expect(result).toMatchObject({ collected: { hits: { length: LINES / 150 } } });
   expect(thread.offer(jobOf('err:timeout'), true)).toBeUndefined();

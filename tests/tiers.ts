@@ -78,7 +78,7 @@ export const SHARDS: Record<string, string[]> = {
       'zstd',
     ),
     ...system(
-      'victorialogs',
+      'victorialogs*',
       'documented-senders',
       'real-loggers',
       'collector',

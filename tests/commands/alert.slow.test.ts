@@ -267,6 +267,7 @@ test.each([
   [['error', '--once', '--above', '1', '--below', '2'], 'must not exceed --above'],
   [['error', '--once', '--state', ''], '--state is empty'],
   [['* | stats count()', '--once'], 'counts the matches itself'],
+  [['a:in(* | fields a)', '--once'], 'takes no subquery'],
   [['error', '--once'], '--cluster is empty'],
 ])(
   'alert: invalid arguments make the command exit with an error (%j)',

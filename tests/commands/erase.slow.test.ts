@@ -40,6 +40,7 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
   await app.put('key', 'two');
   for (const [args, cause] of [
     ['app one', 'pass --yes'],
+    ["app 'a:in(* | fields a)' --yes", 'without pipes'],
     ["app '' --yes", 'filter is empty'],
     ['app - --yes < /dev/null', 'filter is empty'],
     ['app --yes', 'either a filter or --record'],

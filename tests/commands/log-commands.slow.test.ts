@@ -412,6 +412,7 @@ test('query: prints columns, safe CSV and every page, and follows a filter', asy
   expect((await runScript("mendlog query asked '* | count()' -f")).stderr).toContain(
     '--follow takes a filter',
   );
+  expect((await runScript("mendlog query asked 'a:in(* | fields a)' -f")).stderr).toContain('no subquery');
 
   await using follower = startScript("mendlog query asked '_level:>=warn' -f --json");
   const printed = () => expect.poll(() => follower.stdout, { timeout: 30_000 });

@@ -8,7 +8,7 @@ use crate::address::parse_address;
 use crate::format::level::{Level, Scale};
 use crate::format::names::scale_of;
 use crate::number::{Number, is_canonical, parse_float};
-use crate::quantity::Quantity;
+use crate::quantity::{Dimension, Quantity};
 use crate::time::{EventTime, parse_event_time, parse_iso};
 use crate::version::counter_of;
 
@@ -16,6 +16,8 @@ pub const LESS: u32 = 1;
 pub const EQUAL: u32 = 2;
 pub const GREATER: u32 = 4;
 const QUOTED: u32 = 8;
+/// A plain number of an unknown unit is comparable with a duration, as nanoseconds, and with a size, as bytes.
+const NANOSECONDS: u32 = 16;
 
 pub struct Bound {
     pub value: Value,
@@ -26,6 +28,8 @@ pub struct Bound {
 /// The parsed value of a bound. The variant decides how field values are compared with the bound.
 pub enum Value {
     Number(Number<Vec<u8>>),
+    /// A number that durations and sizes are compared with too, in nanoseconds and bytes.
+    Amount(Number<Vec<u8>>),
     /// A number in quotes. It equals numbers of any spelling, but only this string.
     Quoted(Number<Vec<u8>>, Vec<u8>),
     Text(Vec<u8>),
@@ -45,7 +49,7 @@ pub enum Value {
 
 impl Bound {
     pub fn new(text: &[u8], flags: u32) -> Self {
-        let accepts = flags & !QUOTED;
+        let accepts = flags & (LESS | EQUAL | GREATER);
         let value = match Number::parse(text) {
             Some(number) if flags == EQUAL | QUOTED => Value::Quoted(number.to_owned(), text.to_vec()),
             Some(number) => Value::Number(number.to_owned()),
@@ -76,6 +80,7 @@ impl Bound {
             Value::Number(number) | Value::Quoted(number, _) if field == b"_version" => {
                 Value::Counter(number)
             }
+            Value::Number(number) if flags & NANOSECONDS != 0 => Value::Amount(number),
             Value::Text(text) if is_range && let Some(counter) = counter_of(&text) => {
                 Value::Version(counter, text)
             }
@@ -92,7 +97,8 @@ impl Bound {
                 Value::Address(address.to_canonical(), text.to_vec())
             }
             Value::Text(_) if may_be_quantity && let Some(quantity) = Quantity::parse(text) => {
-                Value::Quantity(quantity, quantity.dimension.unit_in(field))
+                let fallback = Dimension::Duration.unit_in(b"_ns").filter(|_| flags & NANOSECONDS != 0);
+                Value::Quantity(quantity, quantity.dimension.unit_in(field).or(fallback))
             }
             other => other,
         };
@@ -104,6 +110,10 @@ impl Bound {
     pub fn compare(&self, text: &[u8]) -> Option<Ordering> {
         match &self.value {
             Value::Number(bound) => Number::parse(text).map(|number| number.compare(bound)),
+            Value::Amount(bound) => match Number::parse(text) {
+                Some(number) => Some(number.compare(bound)),
+                None => Quantity::parse(text)?.to_float(true).partial_cmp(&bound.to_float()),
+            },
             Value::Text(bound) | Value::Quoted(_, bound) => Some(text.cmp(bound)),
             Value::Instant(bound) => parse_event_time(text).map(|time| time.cmp(bound)),
             Value::Level(bound, scale) => Level::parse(text, *scale).map(|level| level.cmp(bound)),
@@ -142,7 +152,7 @@ impl Bound {
     fn admits_attempt(&self, text: &[u8]) -> bool {
         let words = text.split(|&byte| byte == b' ');
         self.accepts != EQUAL
-            && matches!(self.value, Value::Number(_) | Value::Quantity(..))
+            && matches!(self.value, Value::Number(_) | Value::Amount(_) | Value::Quantity(..))
             && text.iter().all(|byte| byte.is_ascii_digit() || b".,: -".contains(byte))
             && text.windows(2).any(|pair| matches!(pair, b", " | b": "))
             && words.map(|word| word.trim_suffix(b",")).any(|word| self.admits(word))

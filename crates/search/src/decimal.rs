@@ -6,7 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::number::{Number, POWERS_OF_TEN, parse_float, short_decimal};
-use crate::quantity::Quantity;
+use crate::quantity::{Dimension, Quantity};
 
 /// The number of digits kept exactly on each side of the decimal point. With 27, an `i128` can hold the sum
 /// of 10¹¹ terms.
@@ -24,8 +24,8 @@ pub struct Decimal {
 }
 
 impl Decimal {
-    /// Parses a number, a duration (converted to milliseconds) or a size (converted to bytes).
-    pub fn parse(text: &[u8]) -> Option<Self> {
+    /// Parses a number, a duration (converted to milliseconds or nanoseconds) or a size (converted to bytes).
+    pub fn parse(text: &[u8], in_nanoseconds: bool) -> Option<Self> {
         if let Some((digits, decimals)) = short_decimal(text) {
             let (whole, rest) = (digits / POWERS_OF_TEN[decimals], digits % POWERS_OF_TEN[decimals]);
             let fraction = i128::from(rest * POWERS_OF_TEN[15 - decimals]) * const { ONE / 10_i128.pow(15) };
@@ -35,7 +35,10 @@ impl Decimal {
             return Self::exact(number)
                 .or_else(|| Some(Self { rounded: parse_float(text)?, ..Self::default() }));
         }
-        let Quantity { millionths, .. } = Quantity::parse(text)?;
+        let Quantity { millionths, dimension } = Quantity::parse(text)?;
+        if in_nanoseconds && dimension == Dimension::Duration {
+            return Some(Self { whole: millionths, ..Self::default() });
+        }
         Some(Self {
             whole: millionths / 1_000_000,
             fraction: millionths % 1_000_000 * (ONE / 1_000_000),

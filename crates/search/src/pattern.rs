@@ -12,6 +12,7 @@ mod translate;
 use crate::Error;
 use crate::needle::is_literal;
 use automaton::Automaton;
+pub use syntax::Groups;
 use syntax::{Node, Set, Syntax};
 
 /// Maximum number of required literals. Searching for more takes longer than running the DFA.
@@ -28,7 +29,7 @@ pub struct Pattern {
 impl Pattern {
     /// Compiles a regular expression. `offset` is the position of `source` in the query, for error messages.
     pub fn new(source: &str, ignores_case: bool, offset: u32) -> Result<Self, Error> {
-        Self::of_syntax(&syntax::parse(source, ignores_case, false).map_err(error_at(offset))?, offset)
+        Self::of_syntax(&syntax::parse(source, ignores_case, Groups::None).map_err(error_at(offset))?, offset)
     }
 
     fn of_syntax(syntax: &Syntax, offset: u32) -> Result<Self, Error> {

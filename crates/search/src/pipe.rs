@@ -17,6 +17,7 @@ pub mod inputs;
 mod math;
 mod message_pattern;
 mod names;
+mod rewrite;
 mod sketches;
 mod sort;
 mod tally;
@@ -34,6 +35,7 @@ use extract::Extract;
 use group_table::Groups;
 use groups::Grouping;
 use math::Formula;
+use rewrite::Rewrite;
 use sort::{Sort, SortedRow};
 use tally::Tally;
 use unpack::Unpack;
@@ -59,7 +61,11 @@ enum Pipe {
     /// Keeps only the listed fields. Each entry is a name, or a prefix that ends in `*`.
     Fields(Vec<Vec<u8>>),
     Delete(Vec<Vec<u8>>),
-    Rename(Vec<[Vec<u8>; 2]>),
+    Rename {
+        pairs: Vec<[Vec<u8>; 2]>,
+        copies: bool,
+    },
+    Rewrite(Rewrite),
     Unpack(Unpack),
     Math(Vec<Formula>),
     Aggregate(Aggregate),
@@ -87,6 +93,7 @@ impl Pipeline {
             Pipe::Extract(Extract { extraction, parts, .. }) => {
                 extraction.condition.pattern_bytes_max() + parts.pattern_bytes_max()
             }
+            Pipe::Rewrite(rewrite) => rewrite.pattern_bytes_max(),
             Pipe::Unpack(unpack) => unpack.extraction.condition.pattern_bytes_max(),
             Pipe::Aggregate(Aggregate::Groups(grouping)) => {
                 grouping.functions.iter().map(|function| function.condition.pattern_bytes_max()).sum()
@@ -170,9 +177,10 @@ impl Pipe {
             Self::Extract(extract) => extract.run(table)?,
             Self::Fields(names) => names::keep_fields(table, names)?,
             Self::Delete(names) => names::delete_fields(table, names)?,
-            Self::Rename(pairs) => {
-                pairs.iter().try_for_each(|[from, to]| names::rename_fields(table, from, to))?
+            Self::Rename { pairs, copies } => {
+                pairs.iter().try_for_each(|[from, to]| names::rename_fields(table, from, to, *copies))?
             }
+            Self::Rewrite(rewrite) => rewrite.run(table)?,
             Self::Unpack(unpack) => unpack.run(table)?,
             Self::Math(formulas) => math::compute(table, formulas)?,
             Self::Aggregate(aggregate) => {
@@ -187,7 +195,7 @@ impl Pipe {
 
     fn pass_units(&self, units: &mut Units) {
         match self {
-            Self::Rename(pairs) => pairs.iter().for_each(|[from, to]| units.rename([[&from[..], to]])),
+            Self::Rename { pairs, .. } => pairs.iter().for_each(|[from, to]| units.rename([[&from[..], to]])),
             Self::Math(formulas) => units.rename(formulas.iter().map(|formula| [b"", &formula.name[..]])),
             Self::Extract(extract) => units.rename(extract.names.iter().map(|name| [b"", &name[..]])),
             _ => {}

@@ -4,10 +4,10 @@
 //! ```text
 //! program = query, pipeline (see pipe/decode.rs), optional format (see format/custom.rs)
 //! query   = AND or OR, count, queries | NOT, query | EXISTS, field
-//!         | TEXT, field, text, flags: 1 open start, 2 open end
+//!         | TEXT, field, text, flags: 1 open start, 2 open end, 4 case matters
 //!         | REGEX, field, source, flags: 1 ignores case, offset
-//!         | COMPARE, field, value, flags: 1 less, 2 equal, 4 greater, 8 quoted
-//!         | ADDRESSES, field, first block, last block
+//!         | COMPARE, field, value, flags: 1 less, 2 equal, 4 greater, 8 quoted, 16 nanoseconds
+//!         | ADDRESSES, field, first block, last block | AMONG, field, count, values
 //! ```
 //!
 //! An empty field stands for the whole record.

@@ -48,6 +48,12 @@ impl Quantity {
         Some(Self::new(found?, sign * total))
     }
 
+    /// The amount in bytes, or in milliseconds or nanoseconds.
+    pub fn to_float(self, in_nanoseconds: bool) -> f64 {
+        self.millionths as f64
+            / if in_nanoseconds && self.dimension == Dimension::Duration { 1.0 } else { 1e6 }
+    }
+
     pub fn new(dimension: Dimension, amount: f64) -> Self {
         Self { dimension, millionths: (amount * 1e6).round() as i128 }
     }

@@ -3,6 +3,7 @@
 use crate::Error;
 use crate::address::parse_range;
 use crate::bound::{Bound, EQUAL, Value};
+use crate::field_name::may_be_name;
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
 use crate::reader::Reader;
@@ -10,6 +11,7 @@ use crate::record::Record;
 use crate::table::{Selection, Table, without};
 use crate::term::{Term, Test};
 use crate::tokens::Required;
+use crate::value_set::ValueSet;
 
 /// Maximum nesting depth of a query, which bounds the recursion. Each of the parser's 32 levels can add an OR
 /// and an AND.
@@ -131,13 +133,26 @@ impl Reader<'_> {
             let range = parse_range(self.string()?, self.string()?).ok_or(Error::Malformed)?;
             return Ok(Test::Compare(Bound { value: Value::Addresses(range), accepts: EQUAL }));
         }
+        if kind == 8 {
+            return Ok(Test::Among(ValueSet::of(&self.list(Self::string)?)));
+        }
         let (text, flags) = (self.string()?, self.number()?);
         match kind {
             4 if field == b"_level" && flags == 0 => {
                 Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), EQUAL)))
             }
             4 if !text.is_empty() => {
-                Ok(Test::Phrase(Phrase::new(text, flags & 1 != 0, flags & 2 != 0 || field == b"_time")))
+                let mut phrase = Phrase::new(text, flags & 1 != 0, flags & 2 != 0 || field == b"_time");
+                phrase.spelling = (flags & 4 != 0).then(|| text.into());
+                // In LogsQL a word tests the message, which is the whole line if a JSON object has none.
+                phrase.skips_only_in_objects = field == b"_message" && phrase.spelling.is_some();
+                if (field.is_empty() || phrase.skips_only_in_objects)
+                    && phrase.guards_start
+                    && may_be_name(&phrase.text)
+                {
+                    phrase.skips_names = Some(true);
+                }
+                Ok(Test::Phrase(phrase))
             }
             5 => Ok(Test::Pattern(Box::new(Pattern::new(text, flags & 1 != 0, self.number()?)?))),
             6 => Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), flags))),

@@ -3,6 +3,7 @@
 use crate::Error;
 use crate::bound::{Bound, EQUAL, Value};
 use crate::escapes::Decoded;
+use crate::fields::Kind;
 use crate::format::custom::visit_detected;
 use crate::format::{DURATION, added_fields, is_layout_field};
 use crate::json::{Cursor, Leaf};
@@ -14,9 +15,10 @@ use crate::phrase::Phrase;
 use crate::readable::{may_differ, readable};
 use crate::record::Record;
 use crate::table::load::{is_built_in, is_derived};
-use crate::table::{Selection, Table};
+use crate::table::{Selection, Table, cell};
 use crate::time_source::{FALLBACK_FIELD, FALLBACK_TOKEN};
 use crate::tokens::Required;
+use crate::value_set::ValueSet;
 
 /// The fixed work of testing one value, in addition to its bytes. `DECODING_COST` is the work per byte of a
 /// record with escapes.
@@ -30,6 +32,8 @@ pub enum Test {
     Phrase(Phrase),
     Pattern(Box<Pattern>),
     Compare(Bound),
+    /// Unlike the others, it also tests an array as a whole.
+    Among(ValueSet),
 }
 
 pub struct Term {
@@ -63,7 +67,11 @@ impl Term {
     }
 
     pub fn pattern_bytes_max(&self) -> usize {
-        if let Test::Pattern(pattern) = &self.test { pattern.bytes_max() } else { 0 }
+        match &self.test {
+            Test::Pattern(pattern) => pattern.bytes_max(),
+            Test::Among(values) => values.bytes(),
+            _ => 0,
+        }
     }
 
     pub fn require(&self, required: &mut Required) {
@@ -113,6 +121,13 @@ impl Term {
                     continue;
                 }
             }
+            if let Test::Among(values) = &mut self.test
+                && let Some(field) = table.find(row, &self.field).filter(|field| field.kind == Kind::Json)
+                && values.contains(table.value_of(field))
+            {
+                selected.push(row);
+                continue;
+            }
             let mut result = Ok(false);
             let mut visit = |leaf: Leaf| {
                 work.add(LEAF_COST + leaf.raw.len());
@@ -137,7 +152,7 @@ impl Term {
 
     fn learn_unit(&mut self, table: &Table) {
         if let Test::Compare(Bound { value: Value::Quantity(bound, unit), .. }) = &mut self.test {
-            *unit = table.units.of(&self.field, bound.dimension);
+            *unit = table.units.of(&self.field, bound.dimension).or(*unit);
         }
     }
 
@@ -193,6 +208,9 @@ impl Test {
                 Self::Compare(Bound { accepts, .. }) if *accepts != EQUAL && leaf.raw == b"null" => {
                     return Ok(false);
                 }
+                Self::Among(values) => {
+                    return Ok(values.contains(cell::Value { text: leaf.raw, kind: Kind::Literal }));
+                }
                 // As a word, 5 would also be found in -5 and 5.25.
                 Self::Phrase(Phrase { number: Some(wanted), .. }) => {
                     if let Some(number) = Number::parse(leaf.raw) {
@@ -225,6 +243,7 @@ impl Test {
             Self::Phrase(phrase) => Ok(phrase.occurs_in(text)),
             Self::Pattern(pattern) => pattern.occurs_in(text),
             Self::Compare(bound) => Ok(bound.admits(text)),
+            Self::Among(values) => Ok(values.contains(cell::Value { text, kind: Kind::Text })),
         }
     }
 }

@@ -9,9 +9,8 @@ export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.
 export { escapeRegex } from './filters/regex-source.ts';
 export { compileFormat, reportingFormat } from './log-format/compile-format.ts';
 export { LEVELS } from './log-format/level-scale.ts';
-export { logsqlName } from './logsql/field-names.ts';
-export { normalizeLogsql } from './logsql/normalize.ts';
-export { type LogsqlScope, type Translation, translateLogsql } from './logsql/translate.ts';
+export { namedPartitions } from './logsql/partitions.ts';
+export { logsqlName, type RowNames, rowNamesOf } from './logsql/row-names.ts';
 export type {
   ColumnMatches,
   CompiledPlan,
@@ -25,6 +24,7 @@ export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs
 export type { FilterHint } from './pipes/filter-hints.ts';
 export { withTimesIn } from './pipes/local-times.ts';
 export { logsql, type QueryValue } from './pipes/logsql.ts';
+export { type LogsqlOptions, logsqlOptions } from './pipes/logsql-options.ts';
 export { type PipeName, parseFilter, parsePipeline, splitPipeline } from './pipes/parse-pipeline.ts';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.ts';
 export {
@@ -46,6 +46,7 @@ export {
   hasField,
   nearestField,
   provenFields,
+  subqueriesIn,
   termsIn,
   unknownField,
 } from './pipes/pipeline-fields.ts';
@@ -53,6 +54,7 @@ export { pipelineHints } from './pipes/pipeline-hints.ts';
 export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.ts';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.ts';
 export { hasAges } from './pipes/query-time.ts';
+export { subqueryValues } from './pipes/subqueries.ts';
 export { Aggregation } from './search/aggregation.ts';
 export { cachedReadings } from './search/cached-readings.ts';
 export {

@@ -49,6 +49,7 @@ const MARKS = [
   '\\u0061',
   ' '.repeat(13),
   '":5',
+  '=',
 ];
 export const NUMBERS = [
   '0',

@@ -62,6 +62,10 @@ const PIPES = [
   'unpack_json from $ | uniq (a, b)',
   'unpack_logfmt keep_original_fields | top 3 by ($)',
   'extract_regexp "(?P<x>[0-9]+)" from $ | stats sum(x)',
+  'format if ($:*) "<_level>:<a>" as b keep_original_fields | uniq (b)',
+  'replace_regexp ("[0-9a]", "<>") at $ | replace (a, b) at $ limit 1 | top 3 by ($)',
+  'copy $ as x | last 2 by (x) partition by (a)',
+  'stats by (_level) uniq_values($, a) limit 3 as u, row_any($, b) r',
   'filter $:(1xx OR 0.0.0.0/1) | count()',
 ];
 const request = fc.record({

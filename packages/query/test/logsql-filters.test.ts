@@ -1,9 +1,9 @@
-// The filters that come from LogsQL, and the translation of queries for the API of VictoriaLogs.
+// The filters that come from LogsQL, and the dialect in which the API of VictoriaLogs reads its queries.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { filterText } from '../src/filters/filter-text.ts';
 import { matchesEmpty } from '../src/filters/regex-source.ts';
-import { ALL_TIME, normalizeLogsql, parseFilter, translateLogsql } from '../src/index.ts';
+import { logsqlOptions, namedPartitions, parseFilter, parsePipeline, rowNamesOf } from '../src/index.ts';
 import { loadMatcher } from '../src/load-matcher.ts';
 import { runnerOf } from './run-plan.ts';
 
@@ -20,8 +20,7 @@ const found = (query: string) =>
   run(query, EVENTS)
     .rows.map(({ n }) => n)
     .join('');
-const translate = (query: string) =>
-  translateLogsql(normalizeLogsql(query), { filters: [], window: ALL_TIME, nowMs: START_MS + 3000 });
+const inLogsql = (query: string) => logsqlOptions({ now: START_MS + 3000 }) + query;
 
 const FILTERS: [string, string][] = [
   ['host:in(web1, "web10")', '01'],
@@ -51,7 +50,13 @@ const FILTERS: [string, string][] = [
   ['="café"', '2'],
   ['_msg:i(DISK)', '01'],
   ['contains_any(slow, "disk full")', '01'],
-  ['contains_all(disk, slow)', '1'],
+  ['contains_all(Disk, slow)', '1'],
+  ['host:in(status:=502 | fields host)', '0'],
+  ['host:in(status:=200 | uniq by (host))', '123'],
+  ['-n:in(host:in(full | fields host) | math n + 1 as m | fields m)|filter n:<3', '02'],
+  ['n:in(absent | fields n)', ''],
+  ['n:in(n:range[1, 2) | fields n)', '1'],
+  ['* | stats count() if (n:in(* | last 2 by (n) | fields n)) as n', '2'],
   ['status:range[200, 502)', '12'],
   ['(status:range(200, inf])', '0'],
   ['status:>5_01 status:<0x1f7 n:>-inf n:<inf', '0'],
@@ -71,7 +76,7 @@ const FILTERS: [string, string][] = [
 describe('LogsQL filters', () => {
   test.for(FILTERS)('%s', ([query, expected]) => {
     expect(found(query)).toBe(expected);
-    expect(found(translate(query).text)).toBe(expected);
+    expect(found(inLogsql(query))).toBe(expected);
   });
 
   test.for([
@@ -83,7 +88,11 @@ describe('LogsQL filters', () => {
     ['_time:day_range[08:00, 18:00)', 'day_range'],
     ['a:i("")', 'not supported'],
     ['* | stats count() if (a:value_type(dict))', 'value_type'],
-    ['a:in(b | fields a)', 'a pipe cannot be inside'],
+    ['(b | fields a)', 'a pipe cannot be inside'],
+    ['a:in(b | fields a, b)', 'ends in | fields name'],
+    ['a:in(b | stats count() a)', 'ends in | fields name'],
+    ['a:in(b | fields a', 'a closing parenthesis'],
+    ['a:in('.repeat(500), '4 subqueries'],
     ['a:in(b c)', 'a comma'],
     ['a:~"[[:alpha:]]"', '[:alpha:]'],
     ['_time:2026-01-01 offset 1d', 'offset'],
@@ -148,7 +157,17 @@ describe('queries for the API of VictoriaLogs', () => {
     ['"slow or gone"', '1'],
     ['(! _stream: {host="web1"})', '123'],
     ['host:-web1', '123'],
-    ["host:='web1' # a comment | x\n;", '0'],
+    ["host:='web1' # a comment | x\n", '0'],
+    ['disk', '0'],
+    ['i(disk) contains_common_case(disk)', '01'],
+    ['contains_any(disk, Slow)', '0'],
+    ['web1 or status', ''],
+    ['"Café" or "CAFÉ"', ''],
+    ['status:=200.0', ''],
+    ['/var | math n / 1 as n', '0'],
+    ['* | not host:web1 | -slow | (n:2 or n:0)', '2'],
+    ['* | format if (n:>1) "unknown" as level | level:in(unknown, warn)', '123'],
+    ['* | format `{"level":"debug"}` as j | unpack_json if (n:1) from j fields (level) | level:debug', '1'],
     ['~`\\(a\\|b\\)`', '0'],
     [raw`"caf\u00e9"`, '2'],
     ['host:=web*', '01'],
@@ -157,8 +176,9 @@ describe('queries for the API of VictoriaLogs', () => {
     ['level:error | unpack_json | filter level:error partition:p', '0'],
     ['level:error | extract if (level:error) "disk <level>\\n" | filter level:full', '0'],
     ['level:~"WARNING|fatal"', '13'],
+    ['* | format "x" as level | level:~"WARNING" or level:50', ''],
     ['host:not web1 status:range (1, 300) host:*', '1'],
-    ['n:<3 | {partition="p"} | "disk" | * | !full', '1'],
+    ['n:<3 | {partition="p"} | "Disk" | * | !full', '1'],
     ['level:="warn"', '1'],
     ['level:>=error', '03'],
     ['level:in(50, 30)', '02'],
@@ -169,7 +189,7 @@ describe('queries for the API of VictoriaLogs', () => {
     ['_time:1s', '23'],
     ['* | extract "disk <level>\\n" | filter level:full', '0'],
   ])('%s', ([query = '', expected]) => {
-    expect(found(translate(query).text)).toBe(expected);
+    expect(found(inLogsql(query))).toBe(expected);
   });
 
   test.for([
@@ -180,6 +200,8 @@ describe('queries for the API of VictoriaLogs', () => {
     '- error',
     '--error',
     'a#b',
+    'path:/api/',
+    'options(dialect=logsql) a',
     '"ho*":a',
     '"\\xc3\\xa9"',
     '_stream_id:0000',
@@ -188,20 +210,45 @@ describe('queries for the API of VictoriaLogs', () => {
     '_time:>now-1h',
     '_time:[yesterday, today]',
   ])('%s is not text', (query) => {
-    expect(() => translate(query)).toThrow('is not supported');
+    expect(() => parsePipeline(inLogsql(query))).toThrow('is not supported');
   });
 
   test('results have the names of the query', () => {
-    const { text, names } = translate(
-      'level:error | stats by (level, _stream) count(_msg), max(level_extracted) m',
-    );
-    expect(run(text, EVENTS).rows.map((row) => Object.fromEntries(names.entriesOf(row)))).toEqual([
+    const text = 'level:error | stats by (level, _stream) count(_msg), max(level_extracted) m';
+    const names = rowNamesOf(parsePipeline(text, { isLogsql: true, keepsNames: true }).pipes);
+    expect(run(inLogsql(text), EVENTS).rows.map((row) => Object.fromEntries(names.entriesOf(row)))).toEqual([
       { level: 'error', _stream: '{partition="p"}', 'count(_msg)': '1', m: '50' },
     ]);
   });
 
+  test.for<[string, object[]]>([
+    ['* | math took / 1e9 as s | stats max(s) n', [{ n: 4 }]],
+    ['* | math took + 1s as s | stats min(s) n', [{ n: 3e9 }]],
+    ['* | stats avg(took) n | n:>1e9 n:<3.5s', [{ n: 3e9 }]],
+    ['took:>3e9 ns:>1s size:>1000 took_ms:>1s | stats sum(took) n', [{ n: 4e9 }]],
+    [
+      '* | stats by (took:3s) count() n',
+      [
+        { took: 0, n: 1 },
+        { took: 3e9, n: 1 },
+      ],
+    ],
+    ['* | math _time / 1e9 as s | stats min(s) n', [{ n: 1_798_000_000 }]],
+    ['error | count() n', [{ n: 1 }]],
+    [raw`list:="[\"a\\tb\",1]" | fields took`, [{ took: '4s' }]],
+    [raw`list:!="[\"a\\tb\",1]" | fields took`, [{ took: '2s' }]],
+  ])('%s gives %j', ([query, rows]) => {
+    const lines = [
+      `{"time":${START_MS},"took":"2s","error":null,"list":["a"]}`,
+      raw`{"time":${START_MS},"took":"4s","ns":4000000000,"took_ms":4000,"size":"2KB","list":[ "a\u0009b", 1.0 ],"msg":"error=5"}`,
+    ];
+    expect(run(inLogsql(query), lines).rows).toEqual(rows);
+  });
+
   test.for([
     ['{partition="a"} x', ['a']],
+    ['{partition="a"} u:in({partition="b"} | fields u)', ['a', 'b']],
+    ['{partition="a"} u:in(x | fields u)', undefined],
     ['{partition in (a, b)} or partition:=c y', ['a', 'b', 'c']],
     ['{partition="a"} or x', undefined],
     ['{partition!="a"}', undefined],
@@ -219,6 +266,6 @@ describe('queries for the API of VictoriaLogs', () => {
     ['{partition=~"(?i)a.*"}', undefined],
     ['{partition!~"a.*"}', undefined],
   ])('%s reads only the partitions %s', ([query, partitions]) => {
-    expect(translate(String(query)).partitions).toEqual(partitions);
+    expect(namedPartitions(inLogsql(String(query)))).toEqual(partitions);
   });
 });

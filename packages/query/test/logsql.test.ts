@@ -19,6 +19,7 @@ const texts = fc.string({
 
 const TEMPLATES: readonly ((value: string) => string)[] = [
   (v) => logsql`${v}`,
+  (v) => logsql`* | replace ("a", ${`${v}.`}) at ${`${v}.`} | format if (a:${v}) "<b>" as ${`${v}.`}`,
   (v) => logsql`* | math a / ${-2} / b as ${`${v}.`} | unpack_json if (a:${v}) from ${`${v}.`}`,
   (v) => logsql`* | rename ${`${v}.`} as b | delete ${`${v}.`} | uniq (${`${v}.`})`,
   (v) => logsql`actor:=${v} AND (a:${v} OR NOT ${v}) -${v} b:*${v}* c:>=${v}`,
@@ -58,6 +59,8 @@ test.for([
   () => logsql`${'x'}:y`,
   () => logsql`* | extract ${'<x>'}`,
   () => logsql`* | extract_regexp ${'(?P<x>.*)'}`,
+  () => logsql`* | format ${'<secret>'}`,
+  () => logsql`* | replace_regexp ("a", ${'$0'})`,
   () => logsql`* | math a${1}`,
   () => logsql`* | extract '<a> ${'x'} b'`,
 ])('logsql: a misplaced value is a mistake of the program (%#)', (build) => {

@@ -20,7 +20,11 @@ const wrapped = (log: string) => JSON.stringify({ log });
 
 /** A query, lines that match it, and lines that do not. */
 const CASES: readonly (readonly [string, readonly string[], readonly string[]])[] = [
-  ['error', ['ERROR: x', '[Error]', '{"error":1}'], ['errors', 'no_error', 'error2', 'éerror', '']],
+  [
+    'error',
+    ['ERROR: x', '[Error]', '{"a":"error"}'],
+    ['{"error":1}', 'errors', 'no_error', 'error2', 'éerror', ''],
+  ],
   ['err*', ['errors', 'err'], ['terror']],
   ['*rror*', ['terrors'], ['rro']],
   ['"a b"', ['A B c'], ['a  b', 'a bc', 'b a']],

@@ -14,6 +14,7 @@ function shown(query: Query): string {
   if ('operands' in query) return `${query.kind}(${query.operands.map(shown).join(' ')})`;
   const field = query.field ?? '';
   if (query.kind === 'range') return `${field}[${query.low} ${query.high}]`;
+  if (query.kind === 'among' || query.kind === 'subquery') return `${field} ${query.kind}`;
   if (query.kind === 'exists') return `${field}?`;
   if (query.kind === 'compare') return `${field}${query.operator}'${query.value}'`;
   if (query.kind === 'regex') return `${field}/${query.source}/${query.ignoresCase ? 'i' : ''}`;

@@ -1,17 +1,30 @@
 // Runs a query as a cluster does: each batch on its own, and then merged.
 
 import { itemAt, packItems } from '@mendlog/core';
-import { Aggregation, ALL_TIME, type Matcher, planQuery, timeZoneNamed } from '@mendlog/query';
+import {
+  Aggregation,
+  ALL_TIME,
+  type Matcher,
+  parsePipeline,
+  planQuery,
+  type QueryRow,
+  subqueriesIn,
+  subqueryValues,
+  timeZoneNamed,
+} from '@mendlog/query';
 import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf } from '@mendlog/test-support/matchers';
 
 export function runnerOf(matcher: Matcher) {
-  return (
+  const run = (
     query: string,
     events: readonly unknown[],
     { zone = undefined as string | undefined, timeZone = 'UTC', timeMs = WRITTEN_MS, batch = 2 } = {},
-  ) => {
-    const plan = planQuery(query, { timeZone });
+  ): { rows: QueryRow[]; warnings: string[] } => {
+    const lists = subqueriesIn(parsePipeline(query)).map((text) =>
+      subqueryValues(run(text, events, { zone, timeZone, timeMs, batch }).rows),
+    );
+    const plan = planQuery(query, { timeZone, lists });
     const compiled = matcher.compilePlan(plan);
     const aggregation = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, compiled);
     const hits: Uint8Array[] = [];
@@ -32,4 +45,5 @@ export function runnerOf(matcher: Matcher) {
       : aggregation.finish();
     return { rows, warnings };
   };
+  return run;
 }

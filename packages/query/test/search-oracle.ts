@@ -72,7 +72,9 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
   const isNull = isBare && text === 'null';
   switch (term.kind) {
     case 'range':
-      throw new TypeError('the oracle has no ranges');
+    case 'among':
+    case 'subquery':
+      throw new TypeError(`the oracle has no ${term.kind}`);
     case 'exists':
       return !isNull;
     case 'regex':
@@ -107,11 +109,25 @@ function hasPhrase(text: string, term: TextTerm): boolean {
   const [characters, phrase] = [[...text].map(fold), [...term.text].map(fold)];
   const isInsideToken = (at: number) =>
     TOKEN.test(characters[at - 1] ?? '') && TOKEN.test(characters[at] ?? '');
+  const skipsNames = term.field === undefined && !term.isOpenStart && /^[a-z_]\w*$/i.test(term.text);
+  const isName = (start: number) => {
+    const before = characters
+      .slice(0, start)
+      .join('')
+      .replace(/[\w.@-]*$/, '');
+    const after = characters
+      .slice(start)
+      .join('')
+      .replace(/^[\w.@-]*/, '');
+    if (/^"[ \t\n\f\r]*:/.test(after)) return /^$|(?:^|[{,])[ \t\n\f\r]*"$/.test(before);
+    return after.startsWith('=') && /(?:^|[" \t\n\f\r])$/.test(before);
+  };
   return characters.some(
     (_, start) =>
       phrase.every((character, i) => characters[start + i] === character) &&
       (term.isOpenStart || !isInsideToken(start)) &&
-      (term.isOpenEnd || !isInsideToken(start + phrase.length)),
+      (term.isOpenEnd || !isInsideToken(start + phrase.length)) &&
+      !(skipsNames && isName(start)),
   );
 }
 

@@ -172,9 +172,10 @@ impl Probe for FieldProbe<'_> {
         match &self.test {
             // In a string, 5 is also a word of 5.25.
             Test::Phrase(phrase) if form.kind == Kind::Literal || are_integers => Pivot::of_phrase(phrase),
-            Test::Compare(Bound { value: Value::Number(number) | Value::Quoted(number, _), accepts }) => {
-                Pivot::around(number.to_float(), 0.0, *accepts)
-            }
+            Test::Compare(Bound {
+                value: Value::Number(number) | Value::Amount(number) | Value::Quoted(number, _),
+                accepts,
+            }) => Pivot::around(number.to_float(), 0.0, *accepts),
             Test::Compare(Bound { value: Value::Quantity(bound, Some(unit)), accepts }) => {
                 Pivot::around(bound.millionths as f64 / 1e6 / unit, 1e-6 / unit, *accepts)
             }

@@ -5,10 +5,10 @@ use super::view::View;
 use crate::columns::block::{Block, Column, Grain};
 use crate::columns::values::gather;
 use crate::columns::{Form, Result};
-use crate::fields::is_within;
+use crate::fields::{Kind, is_within};
 use crate::query::Query;
 use crate::table::load::is_built_in;
-use crate::term::Term;
+use crate::term::{Term, Test};
 use crate::time::EventTime;
 use crate::time_source::FALLBACK_FIELD;
 use Verdict::{Maybe, No, Yes};
@@ -188,6 +188,7 @@ impl View<'_> {
     }
 
     fn test_field(&self, Term { field, test, .. }: &mut Term, grain: Grain) -> Result<Vec<Verdict>> {
+        let tests_arrays = matches!(test, Test::Among(_));
         let (block, mut probe) = (self.block, FieldProbe::new(test));
         let found = self.columns_at(field)?;
         if is_built_in(field) && !matches!(&field[..], b"_level" | b"_message") {
@@ -210,7 +211,8 @@ impl View<'_> {
             if omitted > 0 {
                 direct.iter().for_each(|templates| column.templates.remove(templates));
             }
-            if is_within(&column.name[omitted..], field) {
+            if is_within(&column.name[omitted..], field) && !(tests_arrays && column.form.kind == Kind::Json)
+            {
                 tested.push(column)
             } else {
                 raise(&mut by_class, &block.has(&column.templates), Maybe)

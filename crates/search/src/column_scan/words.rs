@@ -47,8 +47,10 @@ impl View<'_> {
         let mut verdicts = self.uniform(No, grain);
         match test {
             Test::Phrase(phrase) => {
-                verdicts =
-                    self.test_each_word(&phrase.text, [phrase.guards_start, phrase.guards_end], grain)?;
+                // What precedes a piece is not known. So a name at its start may match, but need not.
+                let skips_names = phrase.skips_names.map(|_| false);
+                let guards = [phrase.guards_start, phrase.guards_end];
+                verdicts = self.test_each_word(&phrase.text, guards, skips_names, grain)?;
                 // The quotes around a line that is stored as a string are not part of its text, nor is a byte order mark.
                 if starts_token(&phrase.text) && !phrase.text.contains(&b'"') && !are_all(&verdicts, No) {
                     let in_one_piece = self.test_pieces(PieceProbe { phrase, in_escaped: None }, grain)?;
@@ -57,7 +59,11 @@ impl View<'_> {
             }
             Test::Pattern(pattern) if !pattern.literals.is_empty() => {
                 for literal in &pattern.literals {
-                    combine(&mut verdicts, &self.test_each_word(literal, [false; 2], grain)?, Verdict::max);
+                    combine(
+                        &mut verdicts,
+                        &self.test_each_word(literal, [false; 2], None, grain)?,
+                        Verdict::max,
+                    );
                 }
             }
             _ => verdicts.fill(Maybe),
@@ -70,7 +76,13 @@ impl View<'_> {
 
     /// Tests the longest words of `text` separately. Returns `No` where one is absent, and otherwise `Maybe`.
     /// `guards` says whether the start and the end of `text` must be token boundaries.
-    fn test_each_word(&self, text: &[u8], guards: [bool; 2], grain: Grain) -> Result<Vec<Verdict>> {
+    fn test_each_word(
+        &self,
+        text: &[u8],
+        guards: [bool; 2],
+        skips_names: Option<bool>,
+        grain: Grain,
+    ) -> Result<Vec<Verdict>> {
         let mut words = Vec::from_iter(text.split(|&byte| is_separator(byte)).enumerate());
         let last = words.len() - 1;
         words.retain(|(_, word)| !word.is_empty());
@@ -79,6 +91,7 @@ impl View<'_> {
         for (index, word) in words.into_iter().take(WORDS_MAX) {
             let phrase =
                 &mut Phrase::of_folded(word.to_vec(), index == 0 && !guards[0], index == last && !guards[1]);
+            phrase.skips_names = skips_names;
             let in_escaped = Some(Phrase::of_folded(word.to_vec(), true, true));
             let has_word = self.test_pieces(PieceProbe { phrase, in_escaped }, grain)?;
             combine(&mut verdicts, &has_word, Verdict::min);

@@ -22,7 +22,7 @@ pub enum Node {
         max: Option<u32>,
         is_lazy: bool,
     },
-    /// A named group, counted from 1.
+    /// A group that captures, counted from 1.
     Capture(u32, Box<Node>),
 }
 
@@ -40,12 +40,20 @@ pub struct Syntax {
     pub ignores_case: bool,
 }
 
+/// The groups that capture.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Groups {
+    None,
+    Named,
+    All,
+}
+
 /// A parse result. An error holds its offset in UTF-16 code units and a description of the problem.
 type Parsed<T> = Result<T, (usize, &'static str)>;
 
-/// Parses `source` into a syntax tree. With `captures`, groups may have names, and a dot matches a line feed
+/// Parses `source` into a syntax tree. If groups capture, they may have names, and a dot matches a line feed
 /// as it does in LogsQL.
-pub fn parse(source: &str, ignores_case: bool, captures: bool) -> Parsed<Syntax> {
+pub fn parse(source: &str, ignores_case: bool, captures: Groups) -> Parsed<Syntax> {
     let mut parser = Parser { source, rest: source, sets: Vec::new(), ignores_case, captures, groups: 0 };
     parser.ignores_case |= parser.take("(?i)");
     let root = parser.choice(0)?;
@@ -60,7 +68,7 @@ struct Parser<'a> {
     rest: &'a str,
     sets: Vec<Set>,
     ignores_case: bool,
-    captures: bool,
+    captures: Groups,
     groups: u32,
 }
 
@@ -147,7 +155,10 @@ impl Parser<'_> {
         } else if self.take("[") {
             self.class(start)?
         } else if self.take(".") {
-            Set { ranges: if self.captures { Vec::new() } else { vec![(0xa, 0xa)] }, is_negated: true }
+            Set {
+                ranges: if self.captures == Groups::None { vec![(0xa, 0xa)] } else { Vec::new() },
+                is_negated: true,
+            }
         } else {
             Set { ranges: self.member()?, is_negated: false }
         };
@@ -162,9 +173,9 @@ impl Parser<'_> {
         if depth > NESTING_MAX {
             return self.fail(start, "groups are nested too deeply");
         }
-        let group = self.group_name();
+        let group = self.group_number();
         if group.is_none() && self.take("?") && !self.take(":") {
-            let problem = if self.captures {
+            let problem = if self.captures != Groups::None {
                 "look-around and inline flags are not supported, and a name has only letters, digits, _ and dots"
             } else {
                 "look-around, named groups and inline flags are not supported"
@@ -178,12 +189,15 @@ impl Parser<'_> {
         if self.take(")") { Ok(node) } else { self.fail(start, "this parenthesis is not closed") }
     }
 
-    /// Reads `?P<name>` or `?<name>`, and returns the group's number.
-    fn group_name(&mut self) -> Option<u32> {
-        let named =
-            self.rest.strip_prefix("?P<").or(self.rest.strip_prefix("?<")).filter(|_| self.captures)?;
-        let after = named.trim_start_matches(|own: char| own.is_ascii_alphanumeric() || "_.".contains(own));
-        self.rest = after.strip_prefix('>').filter(|_| after.len() < named.len())?;
+    /// Reads any `?P<name>` or `?<name>`, and returns the group's number if it captures.
+    fn group_number(&mut self) -> Option<u32> {
+        if self.captures != Groups::All || self.rest.starts_with('?') {
+            let named = self.rest.strip_prefix("?P<").or(self.rest.strip_prefix("?<"));
+            let named = named.filter(|_| self.captures != Groups::None)?;
+            let after =
+                named.trim_start_matches(|own: char| own.is_ascii_alphanumeric() || "_.".contains(own));
+            self.rest = after.strip_prefix('>').filter(|_| after.len() < named.len())?;
+        }
         self.groups += 1;
         Some(self.groups)
     }

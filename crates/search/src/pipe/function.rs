@@ -1,6 +1,9 @@
 //! The functions of `stats`, and their state in one group. They skip missing values.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
+use serde_bytes::ByteBuf;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::message_pattern::shortened;
@@ -12,13 +15,21 @@ use crate::fields::Kind;
 use crate::query::Query;
 use crate::table::Table;
 use crate::table::cell::{Cell, Class, Value};
-use crate::table::units::MILLISECONDS;
+use crate::table::output::write_string;
+use crate::table::units::{MILLISECONDS, NANOSECONDS};
+
+/// The work of keeping one value of `uniq_values` or `row_any`, in addition to its bytes.
+const KEEPING_COST: usize = 200;
 
 pub struct Function {
     /// The name in the result.
     pub name: Vec<u8>,
     pub fields: Vec<Vec<u8>>,
     pub condition: Query,
+    /// Whether sums and quantiles count durations in nanoseconds instead of milliseconds.
+    pub in_nanoseconds: bool,
+    /// The names of the fields in the result of `row_any`.
+    pub labels: Vec<Vec<u8>>,
     pub operation: Operation,
 }
 
@@ -33,6 +44,10 @@ pub enum Operation {
     /// The first text in byte order, so that all replicas choose the same.
     Example,
     Quantile(f64),
+    /// At most this many distinct values: the first in byte order.
+    UniqValues(usize),
+    /// The fields of one row as a JSON object, chosen like an example.
+    RowAny,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -42,6 +57,7 @@ pub enum State {
     Best(Box<Cell>),
     Distinct(Box<Distinct>),
     Distribution(Box<Distribution>),
+    Texts(BTreeSet<ByteBuf>),
 }
 
 impl State {
@@ -69,6 +85,7 @@ impl Function {
             Operation::Sum | Operation::Avg => State::Sum(Box::default(), 0),
             Operation::Min | Operation::Max | Operation::Example => State::Best(Box::default()),
             Operation::Quantile(_) => State::Distribution(Box::default()),
+            Operation::UniqValues(_) | Operation::RowAny => State::Texts(BTreeSet::new()),
         }
     }
 
@@ -77,7 +94,7 @@ impl Function {
         match (self.operation, &self.fields[..]) {
             (Operation::Count | Operation::CountUniq | Operation::Example, _) => b"",
             (Operation::Sum | Operation::Avg | Operation::Quantile(_), _) if seen.has_durations => {
-                MILLISECONDS
+                if self.in_nanoseconds { NANOSECONDS } else { MILLISECONDS }
             }
             (_, [field]) => field,
             _ => b"",
@@ -105,7 +122,7 @@ impl Function {
             match &mut states[group_of[row]] {
                 State::Count(count) => *count += weight,
                 State::Sum(sum, count) => values.for_each(|value| {
-                    let term = Decimal::parse(value.text);
+                    let term = Decimal::parse(value.text, self.in_nanoseconds);
                     skipped.note(value.text, term.is_some(), weight);
                     if let Some(term) = term {
                         sum.add(term.times(weight));
@@ -118,7 +135,7 @@ impl Function {
                     }
                 }),
                 State::Distribution(distribution) => distribution.values.extend(values.filter_map(|value| {
-                    let number = value.to_float();
+                    let number = value.to_float(self.in_nanoseconds);
                     skipped.note(value.text, number.is_some(), weight);
                     Some((number?, weight))
                 })),
@@ -127,9 +144,36 @@ impl Function {
                     value.write_canonical(&mut text);
                     xxh3_64_with_seed(&text, hash)
                 })),
+                State::Texts(texts) => {
+                    text.clear();
+                    for (index, value) in values.enumerate().filter(|(_, value)| !value.text.is_empty()) {
+                        let mut own = Vec::new();
+                        value.write_canonical(&mut own);
+                        table.fields.work.add(KEEPING_COST + own.len());
+                        if let Some(label) = self.labels.get(index) {
+                            text.push(if text.is_empty() { b'{' } else { b',' });
+                            write_string(label, &mut text);
+                            text.push(b':');
+                            write_string(&own, &mut text);
+                        } else {
+                            self.keep(texts, own.into());
+                        }
+                    }
+                    if !text.is_empty() {
+                        self.keep(texts, [&text[..], b"}"].concat().into());
+                    }
+                    table.fields.work.check()?;
+                }
             }
         }
         Ok(())
+    }
+
+    fn keep(&self, texts: &mut BTreeSet<ByteBuf>, text: ByteBuf) {
+        texts.insert(text);
+        if texts.len() > if let Operation::UniqValues(limit) = self.operation { limit } else { 1 } {
+            texts.pop_last();
+        }
     }
 
     /// Replaces `best` with `value` if that is a better minimum, maximum or example. Returns the class of the
@@ -169,6 +213,9 @@ impl Function {
             }
             (State::Distinct(own), State::Distinct(other)) => own.append(*other),
             (State::Distribution(own), State::Distribution(other)) => own.append(*other),
+            (State::Texts(own), State::Texts(other)) => {
+                other.into_iter().for_each(|text| self.keep(own, text))
+            }
             _ => return Err(Error::Malformed),
         }
         Ok(())
@@ -188,7 +235,25 @@ impl Function {
                 distribution.quantile(share)?.and_then(Cell::float)
             }
             (State::Distribution(_), _) => return Err(Error::Malformed),
+            (State::Texts(texts), Operation::RowAny) => Some(Cell {
+                text: texts.first().map_or(b"{}".to_vec(), |text| text.to_vec()),
+                kind: Kind::Json,
+            }),
+            (State::Texts(texts), _) => Some(array_of(texts)),
         };
         Ok(cell.unwrap_or_else(|| Cell::literal("null")))
     }
+}
+
+/// A JSON array of strings, in the order of `sort`.
+fn array_of(texts: &BTreeSet<ByteBuf>) -> Cell {
+    let mut ordered = Vec::from_iter(texts);
+    ordered.sort_by_cached_key(|&text| Value { text, kind: Kind::Text }.rank(b""));
+    let mut array = vec![b'['];
+    for (index, text) in ordered.into_iter().enumerate() {
+        array.extend((index > 0).then_some(b','));
+        write_string(text, &mut array);
+    }
+    array.push(b']');
+    Cell { text: array, kind: Kind::Json }
 }

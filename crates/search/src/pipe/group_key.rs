@@ -24,6 +24,7 @@ pub enum Transform {
     Number {
         step: f64,
         offset: f64,
+        in_nanoseconds: bool,
     },
     Time(TimeBuckets),
 }
@@ -62,7 +63,9 @@ impl Transform {
             Self::Time(buckets) if let Some(time_ms) = parse_time(value.text) => {
                 EventTime::from_ms(buckets.start_of(time_ms)).write_iso(out);
             }
-            Self::Number { step, offset } if let Some(number) = value.to_float() => {
+            Self::Number { step, offset, in_nanoseconds }
+                if let Some(number) = value.to_float(*in_nanoseconds) =>
+            {
                 let integer = str::from_utf8(value.text).ok().and_then(|text| text.parse::<i128>().ok());
                 let start = match integer.filter(|_| {
                     *step >= 1.0 && step.fract() == 0.0 && offset.fract() == 0.0 && number.abs() < 1e30

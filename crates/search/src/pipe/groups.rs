@@ -19,7 +19,7 @@ const CELLS_MAX: usize = 600_000;
 /// Maximum number of distinct values that are counted exactly, over all groups together.
 const EXACT_VALUES_MAX: usize = 250_000;
 const TOO_LARGE: Error = Error::TooLarge(
-    "stats has too many groups (at most 100000, in 6 MiB); use top for the most frequent values, a longer interval, or a narrower filter",
+    "stats has too many groups (at most 100000, in 6 MiB with their values); use top for the most frequent values, a longer interval, or a narrower filter",
 );
 
 pub struct Grouping {

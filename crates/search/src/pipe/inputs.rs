@@ -40,7 +40,8 @@ impl Pipeline {
                 Pipe::Filter(query) => fields.extend(query.fields()),
                 Pipe::Fields(names) => fields.extend_from_slice(names),
                 Pipe::Delete(_) => {}
-                Pipe::Rename(pairs) => fields.extend(pairs.iter().map(|[from, _]| from.clone())),
+                Pipe::Rewrite(rewrite) => fields.extend(rewrite.fields()),
+                Pipe::Rename { pairs, .. } => fields.extend(pairs.iter().map(|[from, _]| from.clone())),
                 Pipe::Math(formulas) => fields.extend(formulas.iter().flat_map(Formula::fields)),
                 Pipe::Extract(Extract { extraction, .. }) | Pipe::Unpack(Unpack { extraction, .. }) => {
                     fields.extend(extraction.condition.fields().into_iter().chain([extraction.from.clone()]))

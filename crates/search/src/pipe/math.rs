@@ -6,12 +6,14 @@ use crate::Error;
 use crate::fields::{Field, Kind};
 use crate::table::Table;
 use crate::table::cell::{Cell, Value};
-use crate::time::parse_event_time;
+use crate::time::{EventTime, parse_event_time};
 
 pub struct Formula {
     pub name: Vec<u8>,
     /// The operands and operations of the formula, in postfix order.
     pub steps: Vec<Step>,
+    /// Whether durations and times count in nanoseconds instead of milliseconds.
+    pub in_nanoseconds: bool,
 }
 
 pub enum Step {
@@ -59,7 +61,7 @@ impl Formula {
                 Step::Number(number) => *number,
                 Step::Field(name) => table
                     .find(row, name)
-                    .and_then(|field| number_of(table.value_of(field)))
+                    .and_then(|field| number_of(table.value_of(field), self.in_nanoseconds))
                     .unwrap_or(f64::NAN),
                 Step::Unary(operation) => operation(stack.pop()?),
                 Step::Binary(operation) => {
@@ -73,11 +75,13 @@ impl Formula {
     }
 }
 
-/// Converts a value to a number. Times, like durations, are converted to milliseconds.
-fn number_of(value: Value) -> Option<f64> {
-    value
-        .to_float()
-        .or_else(|| parse_event_time(value.text).map(|time| time.ms as f64 + f64::from(time.nanos) / 1e6))
+/// Converts a value to a number. Times have the unit of durations.
+fn number_of(value: Value, in_nanoseconds: bool) -> Option<f64> {
+    value.to_float(in_nanoseconds).or_else(|| {
+        let EventTime { ms, nanos } = parse_event_time(value.text)?;
+        let (ms, nanos) = (ms as f64, f64::from(nanos));
+        Some(if in_nanoseconds { ms * 1e6 + nanos } else { ms + nanos / 1e6 })
+    })
 }
 
 pub fn compute(table: &mut Table, formulas: &[Formula]) -> Result<(), Error> {

@@ -1,4 +1,4 @@
-//! The `fields`, `delete` and `rename` pipes. A name includes the fields nested below it, and a name that
+//! The `fields`, `delete`, `rename` and `copy` pipes. A name includes the fields nested below it, and a name that
 //! ends in `*` is a prefix.
 
 use crate::Error;
@@ -49,8 +49,8 @@ pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> 
 }
 
 /// Renames the fields that `from` covers, keeping their positions in the row. An existing field with the new
-/// name is removed, even if no renamed field replaces it.
-pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Error> {
+/// name is removed, even if no renamed field replaces it. With `copies`, the fields also keep their old names.
+pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8], copies: bool) -> Result<(), Error> {
     let [old_stem, new_stem] = [from, to].map(|name| name.trim_suffix(b"*"));
     let (mut kept, mut own) = (Vec::new(), Vec::new());
     for row in 0..table.rows.len() {
@@ -63,9 +63,12 @@ pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Er
             } else {
                 short.binary_search(&index).is_ok().then_some(usize::from(field.prefix_length))
             };
-            own.push(omitted.map_or((field, false), |length| {
-                (renamed(&mut table.fields, field, new_stem, length + old_stem.len()), true)
-            }));
+            own.extend((copies || omitted.is_none()).then_some((field, false)));
+            own.extend(
+                omitted.map(|length| {
+                    (renamed(&mut table.fields, field, new_stem, length + old_stem.len()), true)
+                }),
+            );
         }
         table.check_limits()?;
         let name_of = |field: &Field| table.fields.get(field.name);

@@ -17,6 +17,8 @@ pub struct Sort {
     /// The sort fields, each with whether it is descending. Without any, records come newest first and other
     /// rows keep their order.
     pub keys: Vec<(Vec<u8>, bool)>,
+    /// How many of the first keys divide the rows into sets, to each of which `offset` and `limit` apply.
+    pub dividers: usize,
     pub offset: usize,
     pub limit: usize,
 }
@@ -34,6 +36,12 @@ pub struct SortedRow {
     prefix_lengths: Vec<u8>,
 }
 
+impl SortedRow {
+    fn rank(&self, key: usize, field: &[u8]) -> Rank<'_> {
+        self.keys[key].value().rank(field)
+    }
+}
+
 impl Sort {
     pub fn collect(&self, table: &Table) -> Vec<SortedRow> {
         let columns: Vec<_> = self.keys.iter().map(|(field, _)| table.column(field)).collect();
@@ -49,10 +57,15 @@ impl Sort {
         order.into_iter().map(copy).collect()
     }
 
+    /// The key by which a row competes with all others.
+    fn leading_key(&self) -> Option<&(Vec<u8>, bool)> {
+        self.keys.first().filter(|_| self.dividers == 0)
+    }
+
     /// Returns the rows of `table` that may still be in the result, judging by the first key alone. `earlier`
     /// has the compacted rows of earlier tables.
     pub fn contenders(&self, table: &Table, earlier: &[SortedRow]) -> Selection {
-        let Some((field, is_descending)) = self.keys.first() else { return table.all() };
+        let Some((field, is_descending)) = self.leading_key() else { return table.all() };
         let Some(last) = self.offset.saturating_add(self.limit).checked_sub(1) else { return Vec::new() };
         let order = |a: &Rank, b: &Rank| if *is_descending { b.cmp(a) } else { a.cmp(b) };
         let worst = earlier.get(last).map(|row| row.keys[0].value().rank(field));
@@ -69,9 +82,10 @@ impl Sort {
     /// Returns the first key's field, and a bound that matches the numbers that sort after all of the
     /// compacted `rows`. `None` unless those rows fill the result and the last has a numeric key.
     pub fn outranked(&self, rows: &[SortedRow]) -> Option<(&[u8], Bound)> {
-        let (field, is_descending) = self.keys.first()?;
-        let last =
-            rows.get(self.offset.saturating_add(self.limit).checked_sub(1)?)?.keys[0].value().to_float()?;
+        let (field, is_descending) = self.leading_key()?;
+        let last = rows.get(self.offset.saturating_add(self.limit).checked_sub(1)?)?.keys[0]
+            .value()
+            .to_float(false)?;
         // Numbers that round to the same float rank as equal.
         let (edge, accepts) =
             if *is_descending { (last.next_down(), LESS) } else { (last.next_up(), GREATER) };
@@ -83,7 +97,7 @@ impl Sort {
             return Err(Error::Malformed);
         }
         let ages: Vec<_> = rows.iter().map(|row| row.age).collect();
-        let order = self.first_rows(&ages, |row, key| rows[row].keys[key].value().rank(&self.keys[key].0));
+        let order = self.first_rows(&ages, |row, key| rows[row].rank(key, &self.keys[key].0));
         *rows = order.into_iter().map(|row| std::mem::take(&mut rows[row])).collect();
         let problem = "sort and limit keep at most 100000 rows and 6 MiB; set a lower limit, or put | fields before them";
         (rows.len() <= ROWS_MAX && is_small_enough(rows)).ok_or(Error::TooLarge(problem))
@@ -91,7 +105,11 @@ impl Sort {
 
     pub fn finish(&self, rows: &[SortedRow], tally: &mut Tally) -> Table<'static> {
         let mut table = Table::default();
-        for row in rows.iter().skip(self.offset) {
+        let sets = rows.chunk_by(|a, b| {
+            let rank = |row, key: usize| SortedRow::rank(row, key, &self.keys[key].0);
+            (0..self.dividers).all(|key| rank(a, key) == rank(b, key))
+        });
+        for row in sets.flat_map(|set| set.iter().skip(self.offset)) {
             let partition = row.fields.iter().find(|(name, _)| name[..] == *b"_partition");
             tally.counts_of(partition.map_or(&[], |(_, cell)| &cell.text))[row.time_source as usize] += 1;
             table.push_row(row.fields.iter().map(|(name, cell)| (&name[..], cell)));
@@ -112,9 +130,12 @@ impl Sort {
         order.sort_by(|&a, &b| {
             let mut by_key =
                 ranks.iter().enumerate().map(|(key, ranks)| directed(ranks[a].cmp(&ranks[b]), key));
-            by_key.find(|order| order.is_ne()).unwrap_or_else(|| directed(ages[a].cmp(&ages[b]), 0))
+            by_key
+                .find(|order| order.is_ne())
+                .unwrap_or_else(|| directed(ages[a].cmp(&ages[b]), self.dividers))
         });
-        order.truncate(self.offset.saturating_add(self.limit));
-        order
+        let sets =
+            order.chunk_by(|&a, &b| ranks.iter().take(self.dividers).all(|ranks| ranks[a] == ranks[b]));
+        sets.flat_map(|set| set.iter().take(self.offset.saturating_add(self.limit))).copied().collect()
     }
 }

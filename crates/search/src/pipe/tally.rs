@@ -25,7 +25,7 @@ pub struct Tally {
 #[derive(Default, Serialize, Deserialize)]
 pub struct Skipped {
     has_numbers: bool,
-    /// Whether any value had a unit of time, in which case sums and quantiles are in milliseconds.
+    /// Whether any value had a unit of time, in which case sums and quantiles are durations.
     pub has_durations: bool,
     count: u64,
     /// An example of a skipped value: the first in byte order, so that all replicas choose the same one.

@@ -16,6 +16,8 @@ pub struct Unpack {
     /// The fields to unpack: exact names, and prefixes that end in `*`.
     pub wanted: Vec<Vec<u8>>,
     pub prefix: Vec<u8>,
+    /// Whether a field `level` also becomes `_level`.
+    pub sets_level: bool,
 }
 
 impl Unpack {
@@ -24,7 +26,7 @@ impl Unpack {
         let listed = Vec::from_iter(
             self.wanted.iter().filter(|name| !name.ends_with(b"*")).map(|name| table.fields.store(name)),
         );
-        let mut text = Vec::new();
+        let (level, mut text) = (table.fields.store(b"_level"), Vec::new());
         for row in self.extraction.condition.select(table, table.all())? {
             let source = self.extraction.source(table, row, &mut text);
             if self.is_json && !source.bytes.trim_ascii_start().starts_with(b"{") {
@@ -37,9 +39,13 @@ impl Unpack {
             let mut originals =
                 Vec::from_iter(table.fields_of(row).iter().filter(|own| has_value(own)).map(name_of));
             table.fields.work.sort(&mut originals)?;
+            found.retain(|field| !is_built_in(name_of(field)));
+            let own_level =
+                found.iter().rfind(|field| self.sets_level && name_of(field) == b"level").copied();
+            found.extend(own_level.map(|field| Field { name: level, ..field }));
             found.retain(|field| {
                 let has_original = || originals.binary_search(&name_of(field)).is_ok();
-                !is_built_in(name_of(field)) && !self.extraction.keeps.holds(has_value(field), has_original)
+                !self.extraction.keeps.holds(has_value(field), has_original)
             });
             let mut replaced = Vec::from_iter(found.iter().map(name_of));
             table.fields.work.sort(&mut replaced)?;

@@ -46,9 +46,9 @@ impl<'a> Value<'a> {
         Cell { text: self.text.to_vec(), kind: self.kind }
     }
 
-    /// Parses the value as a number, a duration in milliseconds, or a size in bytes.
-    pub fn to_float(self) -> Option<f64> {
-        parse_float(self.text).or_else(|| Some(Quantity::parse(self.text)?.millionths as f64 / 1e6))
+    /// Parses the value as a number, a duration in milliseconds or nanoseconds, or a size in bytes.
+    pub fn to_float(self, in_nanoseconds: bool) -> Option<f64> {
+        parse_float(self.text).or_else(|| Some(Quantity::parse(self.text)?.to_float(in_nanoseconds)))
     }
 
     /// Writes one spelling for equal values, such as `1.0` and `1`.
@@ -69,7 +69,7 @@ impl<'a> Value<'a> {
     pub fn rank(self, field: &[u8]) -> Rank<'a> {
         if !self.is_present() {
             Rank(Class::Missing, 0, 0, b"")
-        } else if let Some(number) = self.to_float() {
+        } else if let Some(number) = self.to_float(false) {
             let whole = (number.abs() > 1e15).then(|| str::from_utf8(self.text).ok()?.parse().ok()).flatten();
             let bits = number.abs().to_bits() as i64;
             Rank(Class::Number, if number < 0.0 { -bits } else { bits }, whole.unwrap_or(0), b"")

@@ -37,7 +37,7 @@ pub fn write_value(Value { text, kind }: Value, out: &mut Vec<u8>) {
     let written = match kind {
         Kind::Text => None,
         Kind::Literal => write_literal(text, out),
-        Kind::Json => write_container(text, out),
+        Kind::Json => write_container(text, out, write_value),
     };
     if written.is_none() {
         out.truncate(start);
@@ -60,7 +60,7 @@ fn write_literal(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
 
 /// Writes a JSON array or object, or returns `None` if it is nested too deeply or cannot be read. The
 /// structure is known to be valid, but its strings and literals may not be, so each is rewritten.
-fn write_container(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
+pub fn write_container(text: &[u8], out: &mut Vec<u8>, write_leaf: fn(Value, &mut Vec<u8>)) -> Option<()> {
     let (mut cursor, mut decoded, mut depth) = (Cursor::new(text), Decoded::default(), 0_usize);
     while let Some(byte) = cursor.peek() {
         match byte {
@@ -70,7 +70,7 @@ fn write_container(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
             _ => {
                 let leaf = cursor.leaf()?;
                 let kind = if leaf.is_string { Kind::Text } else { Kind::Literal };
-                write_value(Value { text: leaf.text(&mut decoded), kind }, out);
+                write_leaf(Value { text: leaf.text(&mut decoded), kind }, out);
                 continue;
             }
         }

@@ -4,8 +4,9 @@
 use super::covers;
 use crate::quantity::Dimension;
 
-/// A name that says that its numbers are milliseconds.
+/// Names that tell the unit of their numbers.
 pub const MILLISECONDS: &[u8] = b"_ms";
+pub const NANOSECONDS: &[u8] = b"_ns";
 
 /// The history of field renames: for each step so far, the pairs of old and new names. Both may be prefixes
 /// that end in `*`.

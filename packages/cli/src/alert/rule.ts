@@ -1,6 +1,6 @@
 /** What an alert watches, and what one check of it finds. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { hasAges, keepsRecords, parsePipeline } from '@mendlog/query';
+import { hasAges, keepsRecords, parsePipeline, subqueriesIn } from '@mendlog/query';
 
 export interface AlertRule {
   readonly patterns: readonly string[];
@@ -51,6 +51,7 @@ export function expectFilter(query: string): void {
       'BAD_REQUEST',
       'an alert sets the period itself: use --over 5m instead of _time:5m',
     );
+  if (subqueriesIn(pipeline).length > 0) throw new MendlogError('BAD_REQUEST', 'an alert takes no subquery');
   if (!pipeline.pipes.every(keepsRecords))
     throw new MendlogError(
       'BAD_REQUEST',

@@ -15,6 +15,7 @@ import {
   QUERY_LIMITS,
   type QueryRow,
   splitPipeline,
+  subqueriesIn,
   withTimesIn,
 } from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
@@ -53,6 +54,8 @@ export async function runQuery(
     );
   if (options.follow && hasAges(pipeline))
     throw new MendlogError('BAD_REQUEST', 'with --follow, use --from-time 5m instead of _time:5m');
+  if (options.follow && subqueriesIn(pipeline).length > 0)
+    throw new MendlogError('BAD_REQUEST', '--follow takes no subquery');
   if (options.follow && !pipeline.pipes.every(keepsRecords))
     throw new MendlogError(
       'BAD_REQUEST',

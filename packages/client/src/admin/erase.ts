@@ -11,7 +11,14 @@ import {
 } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import type { Erasure } from '@mendlog/node';
-import { describeFilter, fieldUse, parsePipeline, type QueryResult, quote } from '@mendlog/query';
+import {
+  describeFilter,
+  fieldUse,
+  parsePipeline,
+  type QueryResult,
+  quote,
+  subqueriesIn,
+} from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import type { Searches } from '../reads/search.ts';
@@ -137,7 +144,8 @@ export async function eraseVersions(
 /** Throws BAD_REQUEST for a filter that has pipes, or is empty and so would match every record. */
 export function checkEraseFilter(text: string): void {
   const { filter, pipes } = parsePipeline(typeof text === 'string' ? text : '');
-  if (pipes.length > 0) throw new MendlogError('BAD_REQUEST', 'erase takes a filter without pipes');
+  if (pipes.length > 0 || subqueriesIn({ filter, pipes }).length > 0)
+    throw new MendlogError('BAD_REQUEST', 'erase takes a filter without pipes');
   if (matchesAll(filter))
     throw new MendlogError(
       'BAD_REQUEST',

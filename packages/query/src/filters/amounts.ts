@@ -12,11 +12,11 @@ const UNITS_BYTES: Readonly<Record<string, number>> = {
 
 export const DURATION = String.raw`(?:\d+(?:\.\d+)?(?:ms|[smhdwy]))+`;
 
-/** Parses a number, a duration such as `1h30m` into milliseconds, or a size such as `10MB` into bytes. */
-export function amountOf(text: string): number {
+/** Parses a number, a duration such as `1h30m` into milliseconds or nanoseconds, or a size such as `10MB` into bytes. */
+export function amountOf(text: string, inNanoseconds = false): number {
   let total = 0;
   for (const [, digits, unit = ''] of text.matchAll(/([\d.]+)([a-z]*)/gi))
-    total += Number(digits) * (UNITS_MS[unit] ?? UNITS_BYTES[unit] ?? 1);
+    total += Number(digits) * ((UNITS_MS[unit] ?? 0) * (inNanoseconds ? 1e6 : 1) || (UNITS_BYTES[unit] ?? 1));
   return text.startsWith('-') ? -total : total;
 }
 

@@ -18,6 +18,9 @@ export function describeFilter(query: Query): string {
       return `any value${placeOf(query.field)}`;
     case 'compare':
       return `a value ${query.operator} ${quote(query.value)}${placeOf(query.field)}`;
+    case 'among':
+    case 'subquery':
+      return `one of a list of values${placeOf(query.field)}`;
     case 'range':
       return `an ${query.of === 'status' ? 'HTTP status' : query.of} from ${query.low} to ${query.high}${query.of === 'age' ? ' ms' : ''}${placeOf(query.field)}`;
   }

@@ -1,18 +1,17 @@
-/** Turns a filter into text that parses to a filter of the same meaning. */
+/** Turns a filter into text. Except for subqueries and the dialect `logsql`, it parses to a filter of the same meaning. */
 import type { Query, RangeTerm } from './query.ts';
 import { quote, quotedName } from './query-reader.ts';
 import { withSlashesEscaped } from './regex-source.ts';
 
-/** `nameOf` returns the text of a field's name. */
-export function filterText(query: Query, nameOf: (field: string) => string = quotedName): string {
-  if (query.kind === 'not') return `NOT ${filterText(query.operand, nameOf)}`;
+export function filterText(query: Query): string {
+  if (query.kind === 'not') return `NOT ${filterText(query.operand)}`;
   if ('operands' in query) {
-    const operands = query.operands.map((operand) => filterText(operand, nameOf));
+    const operands = query.operands.map(filterText);
     return operands.length > 1
       ? `(${operands.join(query.kind === 'or' ? ' OR ' : ' ')})`
       : (operands[0] ?? '*');
   }
-  const name = query.field === undefined ? '' : `${nameOf(query.field)}:`;
+  const name = query.field === undefined ? '' : `${quotedName(query.field)}:`;
   switch (query.kind) {
     case 'exists':
       return `${name}*`;
@@ -24,6 +23,10 @@ export function filterText(query: Query, nameOf: (field: string) => string = quo
       const isBare = !query.isQuoted && /^[\w.+-]+$/.test(query.value);
       return name + query.operator + (isBare ? query.value : quote(query.value));
     }
+    case 'among':
+      return `${name}in(${query.values.map(quote).join(', ')})`;
+    case 'subquery':
+      return `${name}in(${query.text})`;
     case 'range':
       return name + rangeText(query);
   }

@@ -2,41 +2,61 @@
 
 import { plainNumber } from './amounts.ts';
 import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.ts';
-import { INTERVAL, type QueryReader } from './query-reader.ts';
+import { INTERVAL, type QueryReader, TERM_END } from './query-reader.ts';
 import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.ts';
 
-const UNSUPPORTED =
-  /(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=\()|(?:day|week)_range(?=[[(])|i\((?:""|\*)\)/iy;
-const CALL = /(in|exact|re|i|contains_(?:any|all|common_case))\(/iy;
+/** The pattern in each dialect. Only LogsQL allows the white space that `_` stands for before a parenthesis. */
+function inDialects(pattern: (_: string) => string): (reader: QueryReader) => RegExp {
+  const [own, logsql] = [new RegExp(pattern(''), 'iy'), new RegExp(pattern(String.raw`\s*`), 'iy')];
+  return ({ isLogsql }) => (isLogsql ? logsql : own);
+}
+
+const UNSUPPORTED = inDialects(
+  (_) =>
+    String.raw`(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=${_}\()|(?:day|week)_range(?=${_}[[(])|i${_}\((?:""|\*)\)`,
+);
+const CALL = inDialects((_) => String.raw`(in|exact|re|i|contains_(?:any|all|common_case))${_}\(`);
+const RANGE_CALL = inDialects((_) => `range(?=${_}[[(])`);
+/** Matches the first argument of a list of values, as opposed to the start of a subquery. */
+const FIRST_VALUE =
+  /(?![^\s,)"'`]*(?::|range)\[)(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|[^\s,(){}"'`|*]*)\*?\s*(?:[,)]|$)/sy;
+const EMPTY = new RegExp(`""${TERM_END}`, 'y');
+const LOGSQL_EMPTY = new RegExp(`(?:""|''|\`\`)${TERM_END}`, 'y');
 const RANGE = new RegExp(INTERVAL, 'y');
 const CLOCK = /^(\d{4}-\d\d-\d\dT\d\d)(:\d\d)?(:\d\d)?(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
-const WORD = /[^\s,(){}"'`*]+/y;
-const LABEL = String.raw`(?:[\p{L}\d_.@/-]+|"(?:[^"\\]|\\.)*")`;
+const WORD = /[^\s,(){}"'`*|]+/y;
+const LABEL = String.raw`(?:[\p{L}\d_.@/-]+|"(?:[^"\\]|\\.)*"|'[^']*')`;
 const SELECTOR = new RegExp(String.raw`\{(?=\s*(?:\}|${LABEL}\s*(?:[=!][=~]|=|\s(?:not_)?in\s*\()))`, 'uy');
 
 /** Returns undefined and consumes nothing if the text is no filter of LogsQL. */
 export function parseLogsqlFilter(reader: QueryReader, named: string | undefined): Query | undefined {
   const [start, field] = [reader.next(), named ?? '_message'];
   if ((named === undefined || named === '_stream') && reader.take(SELECTOR)) return selector(reader);
-  const refused = reader.peek(UNSUPPORTED)?.[0];
+  const refused = reader.peek(UNSUPPORTED(reader))?.[0];
   if (refused !== undefined) throw queryError(start, `LogsQL's ${refused} filter is not supported`);
   // Without a field, ~/.ssh is text.
-  if (reader.take(named === undefined ? /~(?=["'`\p{L}\p{N}])/uy : /~(?=[^\s)]|\s+")/y))
+  if (reader.take(named === undefined ? /~(?=["'`\p{L}\p{N}])/uy : /~(?=[^\s)|]|\s+["'`])/y))
     return matching(reader, field);
-  if (named !== undefined && reader.take(/""(?=[\s)]|$)/y)) return hasValue(field, '');
-  if (reader.take(named === undefined ? /=(?=["\p{L}])/uy : /=(?="(?:[^"\\]|\\.)*"\*)/y))
+  if (reader.isLogsql ? reader.take(LOGSQL_EMPTY) : named !== undefined && reader.take(EMPTY))
+    return hasValue(field, '');
+  const equals = reader.isLogsql ? /=(?=["'`\p{L}\p{N}])/uy : /=(?=["\p{L}])/uy;
+  if (reader.take(named === undefined ? equals : /=(?=(?:"(?:[^"\\]|\\.)*"|'[^']*'|`[^`]*`)\*)/y))
     return exact(reader, field);
-  if (reader.take(/range(?=[[(])/iy))
+  if (reader.take(RANGE_CALL(reader)))
     return parseInterval(reader, field) ?? fail(reader, 'two bounds, as in range[1, 5)');
-  const name = (reader.take(CALL) ??
+  const name = (reader.take(CALL(reader)) ??
     (named === undefined ? null : reader.take(/(in)\s+\(/iy)))?.[1]?.toLowerCase();
   if (name === undefined) return undefined;
+  if (name === 'in' && !reader.peek(FIRST_VALUE)) {
+    const text = reader.subquery();
+    return reader.take(/\)/y) ? { kind: 'subquery', field, text } : fail(reader, 'a closing parenthesis');
+  }
   const read = (): Query =>
     name === 're'
       ? matching(reader, field)
       : /^(?:in|exact)$/.test(name)
         ? exact(reader, field)
-        : phrase(reader, named);
+        : phrase(reader, named, reader.isLogsql && /_a(?:ny|ll)$/.test(name));
   return joined(name === 'contains_all' ? 'and' : 'or', list(reader, read));
 }
 
@@ -128,16 +148,23 @@ function exact(reader: QueryReader, field: string): Query {
   return isOpenEnd ? hasPrefix(field, text) : hasValue(field, text, isQuoted);
 }
 
-function phrase(reader: QueryReader, field: string | undefined): Query {
+function phrase(reader: QueryReader, field: string | undefined, keepsCase: boolean): Query {
   const { text, isOpenEnd } = argument(reader);
   if (text === '') return ALL_RECORDS;
-  return { kind: 'text', ...(field !== undefined && { field }), text, isOpenStart: false, isOpenEnd };
+  return {
+    kind: 'text',
+    ...(field !== undefined && { field }),
+    text,
+    isOpenStart: false,
+    isOpenEnd,
+    ...(keepsCase && { keepsCase }),
+  };
 }
 
 function matching(reader: QueryReader, field: string, isWhole = false): Query {
   const offset = reader.next() + 1;
   const written =
-    reader.regexp() ?? reader.take(/[^\s,()}"'`]+/y)?.[0] ?? fail(reader, 'a "regular expression"');
+    reader.regexp() ?? reader.take(/[^\s,()}"'`|]+/y)?.[0] ?? fail(reader, 'a "regular expression"');
   const body = written.replace(/^\(\?i\)/, '');
   if (/\[:\^?[a-z]+:\]/.test(body))
     throw queryError(offset, 'classes such as [:alpha:] are not supported; write [a-zA-Z]');

@@ -2,17 +2,17 @@
 
 import { amountOf, DURATION } from './amounts.ts';
 import { type Query, queryError, type RangeTerm } from './query.ts';
-import { type QueryReader, unquote } from './query-reader.ts';
+import { type QueryReader, TERM_END, unquote } from './query-reader.ts';
 
-const AGE = new RegExp(String.raw`([<>]=?)?\s*("?)(${DURATION})\2(?=[\s)]|$)`, 'y');
-const OFFSET = new RegExp(String.raw`offset\s+("?)(-?${DURATION})\1(?=[\s)]|$)`, 'iy');
-const WORD = /[\w.:/]+(?=[\s)]|$)/y;
+const AGE = new RegExp(String.raw`([<>]=?)?\s*("?)(${DURATION})\2${TERM_END}`, 'y');
+const OFFSET = new RegExp(String.raw`offset\s+("?)(-?${DURATION})\1${TERM_END}`, 'iy');
+const WORD = new RegExp(String.raw`[\w.:/]+${TERM_END}`, 'y');
 const ARGUMENT = /"((?:[^"\\]|\\.)*)"|'([^']*)'|([\w.:/]+)/sy;
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
 /** Parses a value that stands for a range. Returns undefined and consumes nothing if the value is of another kind. */
 export function parseRange(reader: QueryReader, field: string | undefined): Query | undefined {
-  const call = reader.take(/ipv([46])_range\(/iy);
+  const call = reader.take(reader.isLogsql ? /ipv([46])_range\s*\(/iy : /ipv([46])_range\(/iy);
   if (call !== null) {
     if (field === undefined) throw queryError(call.index, `name a field, as in client:${call[0]}…)`);
     return addressRange(reader, field, Number(call[1]));

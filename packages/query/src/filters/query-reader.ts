@@ -1,9 +1,11 @@
 /**
  * A cursor over the text of a query, which reads its smallest parts: field names, words, quoted text and
- * regular expressions.
+ * regular expressions. It knows how each of the two dialects spells them.
  */
 import { type Query, queryError, type RegexTerm, type TextTerm } from './query.ts';
 
+/** Matches where a term may end: before white space, a closing parenthesis or a lone `|`. */
+export const TERM_END = String.raw`(?=[\s)]|\|(?!\|)|$)`;
 const NAME = String.raw`[\p{L}_@$](?:[\p{L}\p{N}_@$./-]|\\.)*(?<!-)|"(?:[^"\\]|\\.)+"`;
 /**
  * Matches a field name before a colon or a comparison. The colons in `http://host` and `std::io` are part of a word,
@@ -15,40 +17,54 @@ export const FIELD = new RegExp(
 );
 /** Matches a range of LogsQL, whose brackets need not pair, as in `[1, 5)`. */
 export const INTERVAL = String.raw`([[(])\s*"?([^\s,()[\]"|]+)"?\s*,\s*"?([^\s,()[\]"|]+)"?\s*([\])])`;
-const QUOTED = /"((?:[^"\\]|\\.)*)"/sy;
-const WORD = /(?:[^\s()"\\]|\\.?)+/sy;
-const BOUND = /(?:[^\s()"\\\]}]|\\.)+/sy;
+const WORD = /(?:[^\s()"\\|]|\|\||\\.?)+/sy;
+const BOUND = /(?:[^\s()"\\\]}|]|\|\||\\.)+/sy;
+/** What LogsQL allows in a word without quotes. Only the value of a field may have a colon, or start with a minus. */
+const LOGSQL_WORD = new RegExp(String.raw`(?!-(?![\d.]))[\p{L}\p{N}\p{M}_.@$/+:-]+(?=\**${TERM_END})`, 'uy');
+/** Matches an escape of Go, with the digits of a character's code. */
+const GO_ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U(00(?:0[\da-fA-F]|10)[\da-fA-F]{4})|.)/gsu;
 export const REGEX_BODY = String.raw`(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+`;
-const REGEX = new RegExp(String.raw`/(${REGEX_BODY})/(i?)(?=[\s)]|$)`, 'sy');
+const REGEX = new RegExp(`/(${REGEX_BODY})/(i?)${TERM_END}`, 'sy');
 /** A word that starts with a slash, such as /api/orders. */
-const PATH = /\/[\p{L}\p{N}_./~%@:?=&-]*\*?(?=[\s)]|$)/uy;
+const PATH = new RegExp(String.raw`/[\p{L}\p{N}_./~%@:?=&-]*\*?${TERM_END}`, 'uy');
 const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
 const STRING = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|`([^`]*)`/sy;
 
-/** Functions that receive parts of a query with their places in its text, in order to rewrite it. */
-export interface Listeners {
-  /** Receives each term on `_time` as it is written. */
+const STRING_FIELD = new RegExp(`(?:${STRING.source}):`, 'sy');
+
+export interface ReaderOptions {
+  /** Whether the text is in the dialect `logsql`. */
+  readonly isLogsql?: boolean;
+  /** Receives each term on `_time` as it is written, with its place in the text. */
   readonly onTimeTerm?: (term: Query, start: number, end: number) => void;
-  readonly onFilter?: (filter: Query, start: number, end: number) => void;
-  /** Receives each name of a field in a pipe, outside filters and patterns. */
-  readonly onName?: (name: string, start: number, end: number) => void;
 }
 
-export class QueryReader {
+export abstract class QueryReader {
   readonly text: string;
-  readonly listeners: Listeners;
+  readonly onTimeTerm: ReaderOptions['onTimeTerm'];
+  isLogsql: boolean;
+  /** The fields that the pipes before the cursor have set. */
+  made: readonly string[] = [];
   #at = 0;
 
-  constructor(text: string, listeners: Listeners = {}) {
+  constructor(text: string, { isLogsql = false, onTimeTerm }: ReaderOptions) {
     this.text = text;
-    this.listeners = listeners;
+    this.isLogsql = isLogsql;
+    this.onTimeTerm = onTimeTerm;
   }
 
-  /** Skips white space and returns the offset of what follows. */
+  /** Reads a filter and pipes that end in one field, and returns a query for that field's values. */
+  abstract subquery(): string;
+
+  /** Skips white space and LogsQL's comments, and returns the offset of what follows. */
   next(): number {
-    while (/\s/.test(this.text.charAt(this.#at))) this.#at++;
-    return this.#at;
+    const { text } = this;
+    for (;;) {
+      while (/\s/.test(text.charAt(this.#at))) this.#at++;
+      if (!this.isLogsql || text[this.#at] !== '#' || /\S/.test(text.charAt(this.#at - 1))) return this.#at;
+      this.#at = text.indexOf('\n', this.#at) + 1 || text.length;
+    }
   }
 
   /** Matches a sticky pattern after any white space, without consuming it. */
@@ -64,14 +80,31 @@ export class QueryReader {
   }
 
   field(): string | undefined {
+    if (this.isLogsql && this.peek(STRING_FIELD)) {
+      const name = this.string() || '_msg';
+      this.#at++;
+      return name;
+    }
     const name = this.take(FIELD)?.[1];
     if (name === undefined) return undefined;
     return name.startsWith('"') ? unquote(name.slice(1, -1)) : unescapeWord(name);
   }
 
   string(): string | undefined {
+    const start = this.next();
     const [, double, single = double, raw] = this.take(STRING) ?? [];
-    return single === undefined ? raw : unquote(single);
+    if (single === undefined) return raw;
+    if (!this.isLogsql) return unquote(single);
+    return single.replace(GO_ESCAPE, (part: string, byte?: string, unit?: string, point?: string) => {
+      if (/^\\(?:x[89a-fA-F]|[0-7])/.test(part))
+        throw queryError(start, `the escape ${part} is not supported; write the character`);
+      const digits = byte ?? unit ?? point;
+      return digits === undefined ? unquote(part) : String.fromCodePoint(Number.parseInt(digits, 16));
+    });
+  }
+
+  isAtQuote(): boolean {
+    return this.peek(this.isLogsql ? /["'`]/y : /"/y) !== null;
   }
 
   /** Reads a quoted regular expression. Its backslashes may be doubled, as LogsQL requires, or single. */
@@ -90,28 +123,41 @@ export class QueryReader {
   }
 
   /** Reads a word, a phrase or a regular expression. */
-  term(): TextTerm | RegexTerm {
+  term(hasField: boolean): TextTerm | RegexTerm {
     const start = this.next();
-    const regex = this.take(REGEX);
+    const bare = this.isLogsql ? this.peek(LOGSQL_WORD)?.[0] : undefined;
+    if (bare !== undefined && this.peek(REGEX)?.[0] === bare)
+      throw queryError(
+        start,
+        `${bare} is not supported without quotes; write "text" or ~"regular expression"`,
+      );
+    const regex = bare === undefined ? this.take(REGEX) : null;
     if (regex !== null)
       return { kind: 'regex', source: regex[1] as string, ignoresCase: regex[2] === 'i', offset: start + 1 };
     if (this.text[start] === '/' && !this.peek(PATH))
       throw queryError(start, 'a regular expression must end with / or /i; write a slash inside it as \\/');
-    const isOpenStart = this.take(/\*+(?=\S)/y) !== null;
+    const isOpenStart = this.take(/\*+(?=[^\s|]|\|\|)/y) !== null;
     const phrase = this.#quoted();
     if (phrase === '') throw queryError(start, 'the phrase is empty; field:="" finds an empty value');
-    if (phrase === undefined) return { kind: 'text', isOpenStart, ...this.#word() };
+    const kind = { kind: 'text', isOpenStart, ...(this.isLogsql && { keepsCase: true }) } as const;
+    if (phrase === undefined) return { ...kind, ...this.#word(hasField) };
     const isOpenEnd = this.text[this.#at] === '*';
     if (isOpenEnd) this.#at++;
     if (/[~^]/.test(this.text.charAt(this.#at)))
       throw queryError(this.#at, 'proximity and boosting are not supported');
-    return { kind: 'text', text: phrase, isOpenStart, isOpenEnd };
+    return { ...kind, text: phrase, isOpenEnd };
   }
 
-  #word(): { text: string; isOpenEnd: boolean } {
+  #word(hasField: boolean): { text: string; isOpenEnd: boolean } {
     const start = this.next();
+    const bare = this.isLogsql ? this.peek(LOGSQL_WORD)?.[0] : undefined;
     const word = this.take(WORD)?.[0];
     if (word === undefined) throw queryError(start, 'expected a word, a "phrase" or a /regular expression/');
+    if (this.isLogsql && (bare === undefined || (!hasField && /^-|:/.test(bare))))
+      throw queryError(
+        start,
+        `the filter ${word} is not supported; test a field as in "field":=value, or put text in "double quotes"`,
+      );
     const masked = word.replace(/\\./gs, '__');
     const star = masked.indexOf('*');
     if (star >= 0 && /[^*]/.test(masked.slice(star)))
@@ -120,10 +166,10 @@ export class QueryReader {
   }
 
   #quoted(): string | undefined {
-    if (!this.peek(/"/y)) return undefined;
-    const quoted = this.take(QUOTED);
-    if (quoted === null) throw queryError(this.#at, 'this quote is not closed');
-    return unquote(quoted[1] as string);
+    if (!this.isAtQuote()) return undefined;
+    const quoted = this.string();
+    if (quoted === undefined) throw queryError(this.#at, 'this quote is not closed');
+    return quoted;
   }
 }
 

@@ -17,6 +17,11 @@ export const QUERY_LIMITS = {
   contextLinesMax: 500,
   /** Fields, keys or functions in one list of a pipe. */
   listMax: 32,
+  /** Subqueries in a query, including nested ones. */
+  subqueriesMax: 4,
+  /** The distinct values of one subquery, and their characters together. */
+  subqueryValuesMax: 10_000,
+  subqueryLengthMax: 400_000,
 } as const;
 
 /** A node of the syntax tree. An `and` without operands matches every record. */
@@ -35,12 +40,20 @@ export type Query =
        * Whether the value was quoted. A quoted number is compared with strings as text: `="1.10"` does not match "1.1".
        */
       readonly isQuoted?: boolean;
+      /** Whether a plain number of an unknown unit is compared with a duration as nanoseconds, and with a size as bytes. */
+      readonly inNanoseconds?: boolean;
     }
-  | { readonly kind: 'exists'; readonly field: string };
+  | { readonly kind: 'exists'; readonly field: string }
+  /** The field is one of the values. An array may also be one as a whole, in JSON. */
+  | { readonly kind: 'among'; readonly field: string; readonly values: readonly string[] }
+  /** Stands for an `among` with the result of the query `text`. */
+  | { readonly kind: 'subquery'; readonly field: string; readonly text: string };
+
+export type Term = Exclude<Query, { kind: 'and' | 'or' | 'not' }>;
 
 export type Operator = '<' | '<=' | '=' | '>=' | '>';
 
-/** A word or phrase: this text in any case, neither starting nor ending inside a token. */
+/** A word or phrase: this text, by default in any case, neither starting nor ending inside a token. */
 export interface TextTerm {
   readonly kind: 'text';
   /** The dotted path of the field to search. Without it, the whole record is searched. */
@@ -50,6 +63,7 @@ export interface TextTerm {
   readonly isOpenStart: boolean;
   /** `text*`: the match may end inside a token. */
   readonly isOpenEnd: boolean;
+  readonly keepsCase?: boolean;
 }
 
 export interface RegexTerm {
@@ -80,6 +94,12 @@ export function not(operand: Query): Query {
 export function joined(kind: 'and' | 'or', operands: readonly Query[]): Query {
   if (kind === 'or' && operands.length === 0) return not(ALL_RECORDS);
   return operands.length === 1 ? (operands[0] as Query) : { kind, operands };
+}
+
+export function mapTerms(query: Query, map: (term: Term) => Query): Query {
+  if (query.kind === 'not') return not(mapTerms(query.operand, map));
+  if (!('operands' in query)) return map(query);
+  return { ...query, operands: query.operands.map((operand) => mapTerms(operand, map)) };
 }
 
 /** BAD_REQUEST for the character at `offset`. `details.position` counts from 1, in UTF-16 code units. */

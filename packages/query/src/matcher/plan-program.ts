@@ -3,6 +3,7 @@
 import {
   BUILT_IN_FIELDS,
   type Extraction,
+  FORMAT_STYLES,
   type GroupKey,
   type MathStep,
   type Pipe,
@@ -24,6 +25,8 @@ const FUNCTIONS = {
   max: 5,
   example: 6,
   quantile: 7,
+  uniq_values: 8,
+  row_any: 9,
 } as const;
 
 /** The built-in fields that the matcher has to provide. */
@@ -47,6 +50,10 @@ function list<Item>(items: readonly Item[], encode: (item: Item) => Part | Part[
   return [items.length, ...items.flatMap((item) => encode(item))];
 }
 
+function flag(isSet = false): number {
+  return Number(isSet);
+}
+
 function pipeParts(pipe: Pipe, zone: TimeZone): Part[] {
   switch (pipe.kind) {
     case 'filter':
@@ -64,17 +71,44 @@ function pipeParts(pipe: Pipe, zone: TimeZone): Part[] {
     case 'regexp':
       return [5, ...extractionParts(pipe), ...list(pipe.names), pipe.source, pipe.offset];
     case 'unpack':
-      return [6, ...extractionParts(pipe), Number(pipe.format === 'json'), ...list(pipe.fields), pipe.prefix];
+      return [
+        6,
+        ...extractionParts(pipe),
+        Number(pipe.format === 'json'),
+        ...list(pipe.fields),
+        pipe.prefix,
+        flag(pipe.setsLevel),
+      ];
+    case 'format': {
+      const parts = list(pipe.parts, ({ text, field, style }) => [text, field, FORMAT_STYLES.indexOf(style)]);
+      return [10, ...extractionParts(pipe), 0, ...parts];
+    }
+    case 'replace': {
+      const sought = pipe.isRegexp ? [2, pipe.source, pipe.offset] : [1, pipe.source];
+      const replacement = list(pipe.replacement, ({ text, group }) => [text, group]);
+      return [10, ...extractionParts(pipe), ...sought, ...replacement, pipe.limit];
+    }
     case 'delete':
       return [7, ...list(pipe.fields)];
     case 'rename':
-      return [8, ...list(pipe.pairs, ({ from, to }) => [from, to])];
+    case 'copy':
+      return [8, ...list(pipe.pairs, ({ from, to }) => [from, to]), flag(pipe.kind === 'copy')];
     case 'math':
-      return [9, ...list(pipe.results, ({ name, steps }) => [name, ...list(steps, stepParts)])];
+      return [
+        9,
+        ...list(pipe.results, ({ name, steps }) => [
+          name,
+          ...list(steps, stepParts),
+          flag(pipe.inNanoseconds),
+        ]),
+      ];
     case 'context':
       throw new TypeError('a plan has stream_context in its paging, not in its pipes');
-    case 'sort':
-      return [3, ...list(pipe.keys, (key) => [key.field, Number(key.isDescending)]), pipe.offset, pipe.limit];
+    case 'sort': {
+      const { dividers = [], offset, limit } = pipe;
+      const keys = [...dividers.map((field) => ({ field, isDescending: false })), ...pipe.keys];
+      return [3, ...list(keys, (key) => [key.field, flag(key.isDescending)]), dividers.length, offset, limit];
+    }
     case 'stats':
       return [
         4,
@@ -97,17 +131,30 @@ function stepParts(step: MathStep): Part[] {
 function keyParts(key: GroupKey, zone: TimeZone): Part[] {
   const parts: Part[] = [key.name, key.field, KEYS[key.kind]];
   if ('step' in key) parts.push(String(key.step), String(key.offset ?? 0));
+  if (key.kind === 'number') parts.push(flag(key.inNanoseconds));
   // An explicit bucket offset overrides the time zone.
   if (key.kind === 'time') parts.push(...list(key.offset === undefined ? zone.changes : []));
   return parts;
 }
 
-function functionParts({ kind, name, fields, condition, share }: StatsFunction): Part[] {
+function functionParts({
+  kind,
+  name,
+  fields,
+  condition,
+  share,
+  inNanoseconds,
+  labels = [],
+  limit,
+}: StatsFunction): Part[] {
   return [
     name,
     ...list(fields),
     ...partsOf(condition),
+    flag(inNanoseconds),
+    ...list(labels),
     FUNCTIONS[kind],
+    ...(limit === undefined ? [] : [limit]),
     ...(share === undefined ? [] : [String(share)]),
   ];
 }

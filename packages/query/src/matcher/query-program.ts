@@ -1,11 +1,23 @@
 /**
  * Encodes a query for the Rust matcher. crates/search/src/program.rs describes the format.
  */
+import { MendlogError } from '@mendlog/core';
 import type { Query } from '../filters/query.ts';
 
-const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6, range: 7 } as const;
+const KINDS = {
+  and: 0,
+  or: 1,
+  not: 2,
+  exists: 3,
+  text: 4,
+  regex: 5,
+  compare: 6,
+  range: 7,
+  among: 8,
+} as const;
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
 const QUOTED = 8;
+const NANOSECONDS = 16;
 
 export type Part = number | string;
 
@@ -24,7 +36,9 @@ export function encodeParts(parts: readonly Part[]): Uint8Array {
   return bytes;
 }
 
+/** Throws BAD_REQUEST for a subquery. */
 export function partsOf(query: Query): Part[] {
+  if (query.kind === 'subquery') throw new MendlogError('BAD_REQUEST', 'a tail takes no subquery');
   const kind = KINDS[query.kind];
   switch (query.kind) {
     case 'and':
@@ -35,7 +49,14 @@ export function partsOf(query: Query): Part[] {
     case 'exists':
       return [kind, query.field];
     case 'text':
-      return [kind, query.field ?? '', query.text, Number(query.isOpenStart) + 2 * Number(query.isOpenEnd)];
+      return [
+        kind,
+        query.field ?? '',
+        query.text,
+        Number(query.isOpenStart) + 2 * Number(query.isOpenEnd) + (query.keepsCase ? 4 : 0),
+      ];
+    case 'among':
+      return [kind, query.field, query.values.length, ...query.values];
     case 'regex':
       return [kind, query.field ?? '', query.source, Number(query.ignoresCase), query.offset];
     case 'range': {
@@ -57,6 +78,11 @@ export function partsOf(query: Query): Part[] {
       ];
     }
     case 'compare':
-      return [kind, query.field, query.value, ORDERINGS[query.operator] + (query.isQuoted ? QUOTED : 0)];
+      return [
+        kind,
+        query.field,
+        query.value,
+        ORDERINGS[query.operator] + (query.isQuoted ? QUOTED : 0) + (query.inNanoseconds ? NANOSECONDS : 0),
+      ];
   }
 }

@@ -50,7 +50,8 @@ export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
 /** The parts of a filter that test nothing but `_partition`. */
 export function partitionFilter(filter: Query): Query[] {
   if (filter.kind === 'and') return filter.operands.flatMap(partitionFilter);
-  const isOwnTest = (part: Query) => part.kind === 'not' || ('field' in part && part.field === '_partition');
+  const isOwnTest = (part: Query) =>
+    part.kind === 'not' || ('field' in part && part.field === '_partition' && part.kind !== 'subquery');
   return partsOf(filter).every(isOwnTest) ? [filter] : [];
 }
 

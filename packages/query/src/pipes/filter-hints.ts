@@ -37,6 +37,7 @@ interface Context {
   readonly text: string;
   /** The fields that earlier pipes have made. */
   readonly made: readonly string[];
+  readonly isLogsql: boolean;
 }
 
 type Comparison = Extract<Query, { kind: 'compare' }>;
@@ -87,10 +88,19 @@ function termHints(term: Query, context: Context): FilterHint[] {
   if (term.kind === 'range' && term.of === 'address') return [addressListHint(quotedName(term.field))];
   if (term.kind !== 'text' && term.kind !== 'compare') return [];
   if (term.field === '_time') return timeHints(term);
-  if (term.field === '_level') return levelHints(term);
+  // A pipe may give it any value.
+  if (term.field === '_level') return context.made.includes('_level') ? [] : levelHints(term);
+  // LogsQL refuses other languages' syntax by itself, and compares amounts of any unit.
+  if (context.isLogsql)
+    return term.kind === 'compare' &&
+      term.operator !== '=' &&
+      !QUANTITY.test(term.value) &&
+      !NUMBER.test(term.value)
+      ? comparisonHints(term)
+      : [];
   return [
     ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term)),
-    ...levelFieldHints(term),
+    ...(context.made.includes(term.field ?? '') ? [] : levelFieldHints(term)),
     ...quotedBlockHints(term, context),
   ];
 }

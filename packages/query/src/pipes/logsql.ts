@@ -92,6 +92,8 @@ function checkText(text: string, before: string): void {
   if (pipe === undefined || isInFilter(pipe)) return;
   if (/^\s*extract(?:_regexp)?\b/i.test(pipe) && !/\sfrom\s+$/i.test(pipe))
     throw misplaced('as the pattern of extract');
+  if (/^\s*(?:format|replace_regexp)\b/i.test(pipe) && !/\sa[st]\s+$/i.test(pipe))
+    throw misplaced('as a pattern of format or replace_regexp');
   if (text.endsWith('*')) throw refused('cannot end with * where it names a field');
 }
 

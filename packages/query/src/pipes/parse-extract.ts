@@ -4,24 +4,31 @@ import { QUERY_LIMITS, queryError } from '../filters/query.ts';
 import type { Extraction, ExtractPipe, RegexpPipe, UnpackPipe } from './pipe.ts';
 import type { PipeReader } from './pipe-reader.ts';
 
-const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' };
-/** Matches the start of a named group, or an escape or character class, whose content must not be mistaken for one. */
-const GROUP = /\\.|\[(?:[^\]\\]|\\.)*\]|\(\?P?<([\w.]+)>/gs;
-const UNPACK_OPTION = /(?:fields|result_prefix|keep_original_fields|skip_empty_results)(?![\w.])|\||$/iy;
+const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&', '&quot;': '"' };
+/** Matches the start of a group that captures, or an escape or character class, whose content must not be mistaken for one. */
+const GROUP = /\\.|\[(?:[^\]\\]|\\.)*\]|\(\?P?<([\w.]+)>|\((?!\?)/gs;
+const UNPACK_OPTION = /(?:fields|result_prefix|keep_original_fields|skip_empty_results)(?![\w.])|[|)]|$/iy;
+
+/** Splits a pattern into its literal texts, with the content of a `<placeholder>` between each two. */
+export function splitPattern(pattern: string): string[] {
+  return pattern
+    .split(/<([^<>]*)>/)
+    .map((part) => part.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity));
+}
+
+/** The name of each group of a regular expression, which is empty if it has none. */
+export function groupNames(source: string): string[] {
+  return [...source.matchAll(GROUP)].flatMap(([start, name = '']) => (start.startsWith('(') ? name : []));
+}
 
 /** `extract [if (filter)] "text <field> text" [from field] [keep_original_fields | skip_empty_results]` */
 export function parseExtract(reader: PipeReader): ExtractPipe {
   const condition = reader.condition();
   const start = reader.next();
-  const [prefix = '', ...parts] = (reader.string() ?? '')
-    .split(/<([^<>]*)>/)
-    .map((part) => part.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity));
+  const [prefix = '', ...parts] = splitPattern(reader.string() ?? '');
   const placeholders = Array.from({ length: parts.length / 2 }, (_, i) => {
     const [given = '', suffix = ''] = parts.slice(2 * i);
-    const name = given
-      .replace(/^plain:/, '')
-      .trim()
-      .replace(/^_msg$/, '_message');
+    const name = reader.fieldOf(given.replace(/^plain:/, '').trim());
     return { name: name === '_' || name === '*' ? '' : name, unquotes: !given.startsWith('plain:'), suffix };
   });
   if (placeholders.every(({ name }) => name === '') || placeholders.length > QUERY_LIMITS.listMax)
@@ -46,9 +53,7 @@ export function parseRegexp(reader: PipeReader): RegexpPipe {
   const condition = reader.condition();
   const start = reader.next();
   const source = reader.regexp() ?? '';
-  const names = [...source.matchAll(GROUP)].flatMap(([, name]) =>
-    name === '_msg' ? '_message' : (name ?? []),
-  );
+  const names = groupNames(source).flatMap((name) => reader.fieldOf(name) || []);
   const { listMax } = QUERY_LIMITS;
   if (names.length === 0 || names.length > listMax)
     throw queryError(
@@ -71,17 +76,26 @@ export function parseRegexp(reader: PipeReader): RegexpPipe {
 export function parseUnpack(reader: PipeReader, format: UnpackPipe['format']): UnpackPipe {
   const condition = reader.condition();
   const from = reader.keyword('from') || !reader.peek(UNPACK_OPTION) ? reader.name() : '_message';
-  const listed = reader.keyword('fields') ? reader.list(() => reader.name()) : [];
-  const prefix = reader.keyword('result_prefix') ? (reader.string() ?? reader.name()) : '';
+  const listed = reader.keyword('fields') ? reader.list(() => reader.writtenName()) : [];
+  const prefix = reader.keyword('result_prefix') ? reader.argument('a prefix') : '';
   const fields = listed.length > 0 ? listed : ['*'];
-  return { kind: 'unpack', format, condition, from, fields, prefix, keeps: keptFields(reader) };
+  return {
+    kind: 'unpack',
+    format,
+    condition,
+    from,
+    fields,
+    prefix,
+    keeps: keptFields(reader),
+    ...(reader.isLogsql && { setsLevel: true }),
+  };
 }
 
 function sourceField(reader: PipeReader): string {
   return reader.keyword('from') ? reader.name() : '_message';
 }
 
-function keptFields(reader: PipeReader): Extraction['keeps'] {
+export function keptFields(reader: PipeReader): Extraction['keeps'] {
   if (reader.keyword('keep_original_fields')) return 'original';
   return reader.keyword('skip_empty_results') ? 'unlessFound' : 'nothing';
 }

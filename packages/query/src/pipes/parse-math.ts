@@ -25,7 +25,7 @@ export function parseMath(reader: PipeReader): MathPipe {
       throw queryError(reader.next(), 'expected + - * / % ^ or a name, as in math errors / total as ratio');
     results.push({ name: reader.keyword('as') || !reader.peek(/[,|)]|$/y) ? reader.name() : text, steps });
   } while (reader.take(/,/y));
-  return { kind: 'math', results };
+  return { kind: 'math', results, ...(reader.isLogsql && { inNanoseconds: true }) };
 }
 
 function expression(reader: PipeReader, depth: number, level = 0): MathStep[] {
@@ -51,10 +51,12 @@ function operand(reader: PipeReader, depth: number): MathStep[] {
   const number = reader.take(NUMBER);
   if (number !== null) return [{ number: Number(number[0]) }];
   const amount = reader.take(AMOUNT);
-  if (amount !== null) return [{ number: amountOf(amount[0]) }];
+  if (amount !== null) return [{ number: amountOf(amount[0], reader.isLogsql) }];
   return [
     {
-      field: reader.peek(/["'`]/y) ? reader.name() : reader.expect(FIELD, 'a number or the name of a field'),
+      field: reader.peek(/["'`]/y)
+        ? reader.name()
+        : reader.fieldOf(reader.expect(FIELD, 'a number or the name of a field')),
     },
   ];
 }

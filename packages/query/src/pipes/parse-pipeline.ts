@@ -1,10 +1,11 @@
-/** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL. */
+/** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL, and in the dialect `logsql` so has the filter. */
 
 import { lruCache } from '@mendlog/core';
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
-import type { Listeners } from '../filters/query-reader.ts';
+import { parseOptions, withOptions } from './logsql-options.ts';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.ts';
 import { parseMath } from './parse-math.ts';
+import { parseFormat, parseReplace } from './parse-rewrite.ts';
 import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.ts';
 import {
   type ContextPipe,
@@ -14,8 +15,9 @@ import {
   type RenamePipe,
   type SortPipe,
 } from './pipe.ts';
-import { PipeReader } from './pipe-reader.ts';
-import { termsIn } from './pipeline-fields.ts';
+import { PipeReader, type PipeReaderOptions } from './pipe-reader.ts';
+import { addedFields, subqueriesIn, termsIn } from './pipeline-fields.ts';
+import { subqueryText } from './subqueries.ts';
 
 const PARSERS = {
   stats: parseStats,
@@ -32,12 +34,18 @@ const PARSERS = {
   patterns: parsePatterns,
   uniq: parseUniq,
   math: parseMath,
-  rename: parseRename,
+  rename: (reader) => parseRename(reader, 'rename'),
   delete: (reader) => ({ kind: 'delete', fields: reader.list(() => reader.name()) }),
   extract_regexp: parseRegexp,
   unpack_json: (reader) => parseUnpack(reader, 'json'),
   unpack_logfmt: (reader) => parseUnpack(reader, 'logfmt'),
   stream_context: parseContext,
+  format: parseFormat,
+  replace: (reader) => parseReplace(reader, false),
+  replace_regexp: (reader) => parseReplace(reader, true),
+  copy: (reader) => parseRename(reader, 'copy'),
+  first: (reader) => parseFirst(reader, false),
+  last: (reader) => parseFirst(reader, true),
 } satisfies Record<string, (reader: PipeReader) => Pipe>;
 export type PipeName = keyof typeof PARSERS;
 
@@ -48,6 +56,7 @@ const ALIASES = [
   ['where', 'filter'],
   ['eval', 'math'],
   ['mv', 'rename'],
+  ['cp', 'copy'],
   ['drop', 'delete'],
   ['del', 'delete'],
   ['rm', 'delete'],
@@ -64,55 +73,80 @@ const recent = lruCache<string, Parsed>(4 * QUERY_LIMITS.lengthMax);
 const ENTRY_LENGTH = 64;
 
 /** Parses a query into its filter and its pipes. Throws like parseQuery(). */
-export function parsePipeline(text: string, listeners?: Listeners): Pipeline {
-  return (listeners === undefined ? parseOnce(text) : parse(text, listeners)).pipeline;
+export function parsePipeline(text: string, options?: PipeReaderOptions): Pipeline {
+  return parseOnce(text, options).pipeline;
 }
 
-/** Parses a query that may have no pipes, because it selects whole records. Throws like parseQuery(). */
-export function parseFilter(text: string): Query {
-  const { pipeline, ends } = parseOnce(text);
-  if (pipeline.pipes.length > 0) throw queryError(ends[0] ?? 0, 'expected a filter without pipes');
+/** Parses a query that may have no pipes or subqueries, because it selects whole records. Throws like parseQuery(). */
+export function parseFilter(text: string, options?: PipeReaderOptions): Query {
+  const { pipeline, ends } = parseOnce(text, options);
+  if (pipeline.pipes.length > 0 || subqueriesIn(pipeline).length > 0)
+    throw queryError(pipeline.pipes.length > 0 ? (ends[0] ?? 0) : 0, 'expected a filter without pipes');
   return pipeline.filter;
 }
 
 /** Splits a query into the text of its filter, followed by that of each pipe. Throws like parseQuery(). */
-export function splitPipeline(text: string): string[] {
-  const { ends } = parseOnce(text);
+export function splitPipeline(text: string, options?: PipeReaderOptions): string[] {
+  const { ends } = parseOnce(text, options);
   return ends.map((end, i) => text.slice((ends[i - 1] ?? -1) + 1, end));
 }
 
-function parseOnce(text: string): Parsed {
+function parseOnce(text: string, options?: PipeReaderOptions): Parsed {
+  if (options !== undefined) return parse(text, options);
   const parsed = recent.get(text) ?? parse(text);
   recent.set(text, parsed, { size: text.length + ENTRY_LENGTH });
   return parsed;
 }
 
-function parse(text: string, listeners?: Listeners): Parsed {
-  const { lengthMax, pipesMax, regexesMax, termsMax } = QUERY_LIMITS;
-  if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
-  const reader = new PipeReader(text, listeners);
-  const filter = reader.filter();
-  const pipes: Pipe[] = [];
-  const ends = [reader.next()];
-  while (reader.take(/\|/y)) {
-    if (pipes.length === pipesMax) throw queryError(reader.next(), `a query is limited to ${pipesMax} pipes`);
-    pipes.push(PARSERS[pipeName(reader)](reader));
-    ends.push(reader.next());
+class PipelineReader extends PipeReader {
+  #subqueries = 0;
+
+  pipeline(): Parsed {
+    const { pipesMax } = QUERY_LIMITS;
+    const outer = this.made;
+    this.made = [];
+    const filter = this.filter();
+    const pipes: Pipe[] = [];
+    const ends = [this.next()];
+    while (this.take(/\|/y)) {
+      if (pipes.length === pipesMax) throw queryError(this.next(), `a query is limited to ${pipesMax} pipes`);
+      pipes.push(PARSERS[pipeName(this)](this));
+      ends.push(this.next());
+      this.made = pipes.flatMap(addedFields);
+    }
+    this.made = outer;
+    return { pipeline: { filter, pipes }, ends };
   }
+
+  subquery(): string {
+    const [start, { subqueriesMax }] = [this.next(), QUERY_LIMITS];
+    if (++this.#subqueries > subqueriesMax)
+      throw queryError(start, `a query is limited to ${subqueriesMax} subqueries`);
+    return subqueryText(this, start, this.pipeline().pipeline);
+  }
+}
+
+function parse(text: string, readerOptions: PipeReaderOptions = {}): Parsed {
+  const { lengthMax, regexesMax, termsMax } = QUERY_LIMITS;
+  if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
+  const reader = new PipelineReader(text, readerOptions);
+  const options = reader.isLogsql ? undefined : parseOptions(reader);
+  const { pipeline: written, ends } = reader.pipeline();
+  const pipeline = options === undefined ? written : withOptions(written, options);
   if (reader.peek(/\)/y)) throw queryError(reader.next(), 'this parenthesis was not opened');
   const excessWord = reader.peek(/[a-z_]+/iy)?.[0];
   reader.expect(
     /$/y,
     `a comma, the next | or the end of the query${excessWord ? `; ${excessWord} is not supported here` : ''}`,
   );
-  const terms = termsIn({ filter, pipes });
+  const terms = termsIn(pipeline);
   // The limit is doubled because a range is one term for the parser, but two in the syntax tree.
   if (terms.length > 2 * termsMax) throw queryError(0, `a query is limited to ${termsMax} terms`);
-  const excess = [...terms, ...pipes].filter((part) => part.kind === 'regex' || part.kind === 'regexp')[
-    regexesMax
-  ];
+  const excess = [...terms, ...pipeline.pipes]
+    .filter((part) => part.kind === 'regex' || part.kind === 'regexp' || part.kind === 'replace')
+    .filter((part) => part.kind !== 'replace' || part.isRegexp)[regexesMax];
   if (excess) throw queryError(excess.offset, `a query is limited to ${regexesMax} regular expressions`);
-  return { pipeline: { filter, pipes }, ends };
+  return { pipeline, ends };
 }
 
 function pipeName(reader: PipeReader): PipeName {
@@ -122,7 +156,8 @@ function pipeName(reader: PipeReader): PipeName {
       'fields are already detected: remove this pipe, or use unpack_json or unpack_logfmt for the text in a field',
     );
   // The words filter and stats may be omitted.
-  if (reader.peek(/[\w.@]+:/y)) return 'filter';
+  if (reader.peek(reader.isLogsql ? /[^\p{L}\p{N}_]|not(?![\w.])|[\p{L}\p{N}_@$./-]+:/iuy : /[\w.@]+:/y))
+    return 'filter';
   if (reader.peek(new RegExp(String.raw`(?:by|${FUNCTIONS.join('|')})\s*\(`, 'iy'))) return 'stats';
   const advice = '. For alternatives write OR, and to find a | put it in "double quotes"';
   return (
@@ -131,32 +166,62 @@ function pipeName(reader: PipeReader): PipeName {
   );
 }
 
-/** `sort [by] (field [desc], …) [desc] [offset N] [limit N]` */
+/** `sort [by] (field [desc], …) [desc] [offset N] [limit N] [partition by (field, …)]` */
 function parseSort(reader: PipeReader): SortPipe {
-  const descends = (): boolean => !reader.keyword('asc') && reader.keyword('desc');
-  reader.keyword('by');
-  const given = reader.list(() => ({ field: reader.name(), isDescending: descends() }));
-  const isReversed = descends();
-  const keys = given.map(({ field, isDescending }) => ({ field, isDescending: isDescending !== isReversed }));
-  let [offset, limit] = [0, NO_LIMIT];
+  const keys = sortKeys(reader);
+  let pipe: SortPipe = {
+    kind: 'sort',
+    keys: descends(reader) ? reversed(keys) : keys,
+    offset: 0,
+    limit: NO_LIMIT,
+  };
   for (;;) {
-    if (reader.keyword('offset')) offset = reader.count();
-    else if (reader.keyword('limit')) limit = reader.count();
-    else return { kind: 'sort', keys, offset, limit };
+    if (reader.keyword('offset')) pipe = { ...pipe, offset: reader.count() };
+    else if (reader.keyword('limit')) pipe = { ...pipe, limit: reader.count() };
+    else if (reader.keyword('partition')) pipe = { ...pipe, dividers: dividers(reader) };
+    else return pipe;
   }
 }
 
-/** `rename field [as] name, …` */
-function parseRename(reader: PipeReader): RenamePipe {
+/** `first [N] [by] (field [desc], …) [partition by (field, …)]`, and `last` */
+function parseFirst(reader: PipeReader, isLast: boolean): SortPipe {
+  const [start, limit] = [reader.next(), reader.optionalCount() ?? 1];
+  const keys = reader.peek(/by\b|\(/iy) ? sortKeys(reader) : [];
+  if (keys.length === 0 || limit === 0)
+    throw queryError(start, 'first and last need a field and at least one row, as in last 3 by (took)');
+  const pipe: SortPipe = { kind: 'sort', keys: isLast ? reversed(keys) : keys, offset: 0, limit };
+  return reader.keyword('partition') ? { ...pipe, dividers: dividers(reader) } : pipe;
+}
+
+function sortKeys(reader: PipeReader): SortPipe['keys'] {
+  reader.keyword('by');
+  return reader.list(() => ({ field: reader.name(), isDescending: descends(reader) }));
+}
+
+function descends(reader: PipeReader): boolean {
+  return !reader.keyword('asc') && reader.keyword('desc');
+}
+
+function reversed(keys: SortPipe['keys']): SortPipe['keys'] {
+  return keys.map(({ field, isDescending }) => ({ field, isDescending: !isDescending }));
+}
+
+function dividers(reader: PipeReader): string[] {
+  reader.keyword('by');
+  return reader.list(() => reader.name());
+}
+
+/** `rename field [as] name, …`, and `copy` */
+function parseRename(reader: PipeReader, kind: RenamePipe['kind']): RenamePipe {
   const pairs = reader.list(() => {
     const [start, from] = [reader.next(), reader.name()];
     reader.keyword('as');
     const to = reader.name();
     if (from.endsWith('*') !== to.endsWith('*'))
-      throw queryError(start, 'to rename a prefix, end both names with *, as in rename req_* as http_*');
+      throw queryError(start, `to ${kind} a prefix, end both names with *, as in ${kind} req_* as http_*`);
     return { from, to };
   });
-  return { kind: 'rename', pairs };
+  return { kind, pairs };
 }
 
 /** `stream_context [before N] [after N] [by (field, …)]` */

@@ -16,6 +16,8 @@ export const FUNCTIONS = [
   'median',
   'rate',
   'rate_sum',
+  'uniq_values',
+  'row_any',
 ] as const;
 
 const INTERVAL = /-?(?:\d+(?:\.\d+)?(?:ms|[smhdw]))+(?!\w)/y;
@@ -89,7 +91,7 @@ function checked(reader: PipeReader, pipe: StatsPipe): StatsPipe {
 }
 
 function alias(reader: PipeReader): string | undefined {
-  return reader.keyword('as') || !reader.peek(/[,|]|by\b|$/iy) ? reader.name() : undefined;
+  return reader.keyword('as') || !reader.peek(/[,|)]|by\b|$/iy) ? reader.name() : undefined;
 }
 
 function groupKey(reader: PipeReader): GroupKey {
@@ -101,10 +103,10 @@ function groupKey(reader: PipeReader): GroupKey {
   const offset = reader.keyword('offset') ? amount(reader, kind) : undefined;
   if (step < (kind === 'time' ? 1 : 1e-9) || Math.max(step, Math.abs(offset ?? 0)) > STEP_MAX)
     throw queryError(start, 'the size or offset of this bucket is out of range');
-  return { kind, name: field, field, step, offset };
+  return { kind, name: field, field, step, offset, ...(reader.isLogsql && { inNanoseconds: true }) };
 }
 
-/** Reads a bucket's size or offset. A duration is converted to milliseconds, and a size such as `10KB` to bytes. */
+/** Reads a bucket's size or offset. A duration is converted to the unit of the values, and a size such as `10KB` to bytes. */
 function amount(reader: PipeReader, kind: 'time' | 'number'): number {
   const initial = reader.take(/(?:second|minute|hour|day|week)\b/y)?.[0][0];
   const number = kind === 'number' ? reader.take(NUMBER)?.[0] : undefined;
@@ -115,15 +117,17 @@ function amount(reader: PipeReader, kind: 'time' | 'number'): number {
         INTERVAL,
         `${kind === 'number' ? 'a number, or ' : ''}an interval such as 30s, 5m, 1h, 1d or 1w`,
       ));
-  return amountOf(text);
+  return amountOf(text, kind === 'number' && reader.isLogsql);
 }
 
 function statsFunction(reader: PipeReader): StatsFunction {
   const start = reader.next();
   const kind = reader.oneOf(FUNCTIONS, 'function', '. Write a percentile as quantile(0.99, field)');
   reader.expect(/(?=\()/y, `parentheses after ${kind}`);
-  const given = reader.list(() => reader.name());
-  const fields = given.slice(kind === 'quantile' ? 1 : 0).filter((field) => field !== '*');
+  const given = reader.list(() => (reader.isLogsql ? reader.writtenName() : reader.name()));
+  const names = given.slice(kind === 'quantile' ? 1 : 0).filter((field) => field !== '*');
+  const labels = kind === 'row_any' ? [...new Set(names)].sort() : undefined;
+  const fields = (labels ?? names).map((name) => reader.fieldOf(name));
   const share = kind === 'quantile' ? Number(given[0]) : 0.5;
   if (!(share >= 0 && share <= 1))
     throw queryError(start, 'a quantile is between 0 and 1, as in quantile(0.99, took)');
@@ -135,14 +139,16 @@ function statsFunction(reader: PipeReader): StatsFunction {
   )
     throw queryError(start, `${kind} needs the whole name of a field`);
   const conditionAt = reader.next();
+  const limit = kind === 'uniq_values' ? (reader.keyword('limit') && reader.count()) || NO_LIMIT : undefined;
   const condition = reader.condition();
   const ownName =
     `${kind}(${given.join(', ') || (kind === 'rate' ? '' : '*')}) ${reader.text.slice(conditionAt, reader.next())}`.trim();
   const name = alias(reader) ?? ownName;
   if (reader.peek(/by\b/iy)) throw queryError(reader.next(), 'by comes first, as in stats by (path) count()');
+  const shared = { name, fields, condition, ...(reader.isLogsql && { inNanoseconds: true }) };
   if (kind === 'rate' || kind === 'rate_sum')
-    return { kind: kind === 'rate' ? 'count' : 'sum', name, fields, condition, isRate: true };
+    return { kind: kind === 'rate' ? 'count' : 'sum', ...shared, isRate: true };
   return kind === 'quantile' || kind === 'median'
-    ? { kind: 'quantile', name, fields, condition, share }
-    : { kind, name, fields, condition };
+    ? { kind: 'quantile', ...shared, share }
+    : { kind, ...shared, ...(limit && { limit }), ...(labels && { labels }) };
 }

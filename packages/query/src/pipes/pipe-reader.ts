@@ -1,24 +1,31 @@
 /** Reads the parts that pipes share: keywords, names, lists, numbers and filters. */
 
 import { similarName } from '@mendlog/core';
+import { LOGSQL_NAMES } from '../filters/logsql-dialect.ts';
 import { parseQuery } from '../filters/parse-query.ts';
 import { ALL_RECORDS, QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
-import { INTERVAL, QueryReader, REGEX_BODY } from '../filters/query-reader.ts';
+import { QueryReader, type ReaderOptions } from '../filters/query-reader.ts';
 import { NO_LIMIT } from './pipe.ts';
 
 const WORD = /[^\s,():|"'`]+/y;
-/**
- * Matches the next piece of a filter: a phrase, regular expression, range, escape or `||`, in which a `|` or a
- * parenthesis does not end the filter, or else one character.
- */
-const FILTER_PART = new RegExp(
-  String.raw`"(?:[^"\\]|\\.)*"?|(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)|(?<=(?:\b_time:\s*|\brange))${INTERVAL}|\\.|\|\||.`,
-  'sy',
-);
 
-export class PipeReader extends QueryReader {
+export interface PipeReaderOptions extends ReaderOptions {
+  /** Leaves the names in LogsQL's pipes as they are written, except `_msg`. Such pipes can be examined, but not run. */
+  readonly keepsNames?: boolean;
+}
+
+export abstract class PipeReader extends QueryReader {
+  readonly #keepsNames: boolean;
+  /** The text with which each subquery starts. */
+  subqueryOptions = '';
+
+  constructor(text: string, options: PipeReaderOptions) {
+    super(text, options);
+    this.#keepsNames = options.keepsNames ?? false;
+  }
+
   isAtPipeEnd(): boolean {
-    return this.peek(/\||$/y) !== null;
+    return this.peek(/[|)]|$/y) !== null;
   }
 
   keyword(word: string): boolean {
@@ -44,12 +51,25 @@ export class PipeReader extends QueryReader {
     );
   }
 
-  name(): string {
-    const start = this.next();
-    const name = this.string() ?? this.expect(WORD, 'the name of a field');
+  /** Reads a word or a string. */
+  argument(what: string): string {
+    return this.string() ?? this.expect(WORD, what);
+  }
+
+  writtenName(): string {
+    const [start, name] = [this.next(), this.argument('the name of a field')];
     if (name === '') throw queryError(start, 'expected the name of a field');
-    this.listeners.onName?.(name, start, this.next());
-    return name === '_msg' ? '_message' : name;
+    return name;
+  }
+
+  /** The field that a name stands for in the reader's dialect. */
+  fieldOf(name: string): string {
+    const isMapped = name === '_msg' || (this.isLogsql && !this.#keepsNames);
+    return (isMapped && LOGSQL_NAMES.get(name)) || name;
+  }
+
+  name(): string {
+    return this.fieldOf(this.writtenName());
   }
 
   count(): number {
@@ -74,23 +94,8 @@ export class PipeReader extends QueryReader {
     return items;
   }
 
-  /** Reads a filter, which ends at a lone `|` or at a closing parenthesis that it did not open. */
   filter(): Query {
-    const start = this.next();
-    for (let depth = 0; !this.peek(/\|(?!\|)|$/y) && !(depth === 0 && this.peek(/\)/y));) {
-      const part = this.take(FILTER_PART)?.[0];
-      if (part === '(') depth++;
-      if (part === ')') depth--;
-      if (depth > 0 && this.peek(/\|(?!\|)/y))
-        throw queryError(
-          this.next(),
-          'a pipe cannot be inside parentheses, because subqueries are not supported; for alternatives, write OR',
-        );
-    }
-    // Pad with spaces, so that the positions in errors refer to the whole query.
-    const filter = parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), this.listeners);
-    this.listeners.onFilter?.(filter, start, this.next());
-    return filter;
+    return parseQuery(this);
   }
 
   /** Reads an optional `if (filter)`. Without one, returns a filter that matches every record. */

@@ -1,4 +1,4 @@
-/** The syntax tree of a query with pipes. `top`, `uniq`, `patterns` and `field_names` are forms of `stats`, and `limit` of `sort`. */
+/** The syntax tree of a query with pipes. `top`, `uniq`, `patterns` and `field_names` are forms of `stats`, and `limit`, `first` and `last` of `sort`. */
 
 import type { Query } from '../filters/query.ts';
 
@@ -16,6 +16,10 @@ export const NO_LIMIT = 2 ** 32 - 1;
 export interface Pipeline {
   readonly filter: Query;
   readonly pipes: readonly Pipe[];
+  /** Whether the query is in the dialect `logsql`. */
+  readonly isLogsql?: boolean;
+  /** The time from which `_time:5m` counts back, if the query states it. */
+  readonly nowMs?: number | undefined;
 }
 
 export type Pipe =
@@ -27,12 +31,14 @@ export type Pipe =
   | ExtractPipe
   | RegexpPipe
   | UnpackPipe
+  | FormatPipe
+  | ReplacePipe
   | ContextPipe
   | SortPipe
   | StatsPipe;
 
 export interface RenamePipe {
-  readonly kind: 'rename';
+  readonly kind: 'rename' | 'copy';
   /** The old and the new names. In each pair, either both end in `*` or neither does. */
   readonly pairs: readonly { readonly from: string; readonly to: string }[];
 }
@@ -41,6 +47,8 @@ export interface MathPipe {
   readonly kind: 'math';
   /** The fields to compute. The steps of each are in postfix order, and may read earlier results. */
   readonly results: readonly { readonly name: string; readonly steps: readonly MathStep[] }[];
+  /** Whether durations and times count in nanoseconds instead of milliseconds. */
+  readonly inNanoseconds?: boolean;
 }
 
 export type MathStep =
@@ -81,6 +89,33 @@ export interface UnpackPipe extends Extraction {
   /** The names and `prefix*` patterns of the fields to unpack, before `prefix` is added to them. */
   readonly fields: readonly string[];
   readonly prefix: string;
+  /** Whether a field `level` also becomes `_level`. */
+  readonly setsLevel?: boolean;
+}
+
+/** The options of a field in the pattern of `format`, in the order of their codes. */
+export const FORMAT_STYLES = ['plain', 'q', 'uc', 'lc', 'duration_seconds'] as const;
+
+/** Here and in `replace`, `from` is the field that is set. */
+export interface FormatPipe extends Extraction {
+  readonly kind: 'format';
+  /** Literal texts, each with the field after it. An empty name adds nothing. */
+  readonly parts: readonly {
+    readonly text: string;
+    readonly field: string;
+    readonly style: (typeof FORMAT_STYLES)[number];
+  }[];
+}
+
+export interface ReplacePipe extends Extraction {
+  readonly kind: 'replace';
+  readonly isRegexp: boolean;
+  readonly source: string;
+  /** The offset of `source` in the query. */
+  readonly offset: number;
+  /** Literal texts, each with the number of the group after it. One that does not exist adds nothing. */
+  readonly replacement: readonly { readonly text: string; readonly group: number }[];
+  readonly limit: number;
 }
 
 export interface ExtractPipe extends Extraction {
@@ -100,6 +135,8 @@ export interface SortPipe {
   readonly kind: 'sort';
   /** The sort keys. Without any, the rows keep their order. */
   readonly keys: readonly { readonly field: string; readonly isDescending: boolean }[];
+  /** The fields of `partition by`. `offset` and `limit` apply to each set of rows that are equal in them. */
+  readonly dividers?: readonly string[];
   readonly offset: number;
   readonly limit: number;
 }
@@ -114,11 +151,26 @@ export interface StatsPipe {
 
 export type GroupKey = { readonly name: string; readonly field: string } & (
   | { readonly kind: 'value' | 'pattern' | 'fieldName' }
-  | { readonly kind: 'number' | 'time'; readonly step: number; readonly offset: number | undefined }
+  | {
+      readonly kind: 'number' | 'time';
+      readonly step: number;
+      readonly offset: number | undefined;
+      readonly inNanoseconds?: boolean;
+    }
 );
 
 export interface StatsFunction {
-  readonly kind: 'count' | 'count_uniq' | 'sum' | 'avg' | 'min' | 'max' | 'example' | 'quantile';
+  readonly kind:
+    | 'count'
+    | 'count_uniq'
+    | 'sum'
+    | 'avg'
+    | 'min'
+    | 'max'
+    | 'example'
+    | 'quantile'
+    | 'uniq_values'
+    | 'row_any';
   readonly name: string;
   readonly fields: readonly string[];
   readonly condition: Query;
@@ -126,6 +178,12 @@ export interface StatsFunction {
   readonly share?: number;
   /** Whether the count or sum is converted to a rate per second. */
   readonly isRate?: boolean;
+  /** Whether durations count in nanoseconds instead of milliseconds. */
+  readonly inNanoseconds?: boolean;
+  /** The maximum number of values. Set only for `uniq_values`. */
+  readonly limit?: number;
+  /** The names of the fields in the result. Set only for `row_any`. */
+  readonly labels?: readonly string[];
 }
 
 /** One row of a query's result. Integers that a JavaScript number cannot hold exactly are strings. */
@@ -137,5 +195,19 @@ export function isAggregate(pipe: Pipe): pipe is SortPipe | StatsPipe {
 
 /** Whether a pipe only selects records or adds fields to them, so that each row still stands for a whole record. */
 export function keepsRecords({ kind }: Pipe): boolean {
-  return ['filter', 'extract', 'regexp', 'unpack', 'math'].includes(kind);
+  return ['filter', 'extract', 'regexp', 'unpack', 'math', 'format', 'replace', 'copy'].includes(kind);
+}
+
+/** Replaces the filter, and the filters and conditions of all pipes. */
+export function mapFilters(pipeline: Pipeline, map: (filter: Query) => Query): Pipeline {
+  const mapped = <Part extends { readonly condition: Query }>(part: Part): Part => ({
+    ...part,
+    condition: map(part.condition),
+  });
+  const pipes = pipeline.pipes.map((pipe) => {
+    if (pipe.kind === 'filter') return { ...pipe, filter: map(pipe.filter) };
+    if (pipe.kind === 'stats') return { ...pipe, functions: pipe.functions.map(mapped) };
+    return 'condition' in pipe ? mapped(pipe) : pipe;
+  });
+  return { ...pipeline, filter: map(pipeline.filter), pipes };
 }

@@ -62,7 +62,11 @@ export function addedFields(pipe: Pipe): readonly string[] {
     case 'math':
       return pipe.results.map(({ name }) => name);
     case 'rename':
+    case 'copy':
       return pipe.pairs.map(({ to }) => to);
+    case 'format':
+    case 'replace':
+      return [pipe.from];
     default:
       return [];
   }
@@ -132,6 +136,11 @@ export function termsIn({ filter, pipes }: Pipeline): Query[] {
   return [filter, ...pipes.flatMap(filtersOf)].flatMap(partsOf).filter(({ kind }) => kind !== 'not');
 }
 
+/** The distinct texts of a query's subqueries. */
+export function subqueriesIn(pipeline: Pipeline): string[] {
+  return [...new Set(termsIn(pipeline).flatMap((term) => (term.kind === 'subquery' ? term.text : [])))];
+}
+
 export function filtersOf(pipe: Pipe): Query[] {
   if (pipe.kind === 'stats') return pipe.functions.map(({ condition }) => condition);
   if ('condition' in pipe) return [pipe.condition];
@@ -155,8 +164,12 @@ export function inputsOf(pipe: Pipe): readonly string[] {
     case 'extract':
     case 'regexp':
     case 'unpack':
+    case 'replace':
       return [...filtered, pipe.from];
+    case 'format':
+      return [...filtered, ...pipe.parts.flatMap(({ field }) => field || [])];
     case 'rename':
+    case 'copy':
       return pipe.pairs.flatMap(({ from }, i) => (addedFields(pipe).slice(0, i).includes(from) ? [] : from));
     case 'math':
       return pipe.results.flatMap(({ steps }, i) =>
@@ -165,7 +178,7 @@ export function inputsOf(pipe: Pipe): readonly string[] {
         ),
       );
     case 'sort':
-      return pipe.keys.map(({ field }) => field);
+      return [...(pipe.dividers ?? []), ...pipe.keys.map(({ field }) => field)];
     case 'stats':
       return [
         ...filtered,

@@ -6,27 +6,29 @@
 import { ALL_RECORDS } from '../filters/query.ts';
 import { quotedName } from '../filters/query-reader.ts';
 import { type FilterHint, filterHints } from './filter-hints.ts';
+import { logsqlOptions } from './logsql-options.ts';
 import { splitPipeline } from './parse-pipeline.ts';
 import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.ts';
-import { addedFields, fieldUse, hasField, inputsOf, termsIn } from './pipeline-fields.ts';
+import { addedFields, fieldUse, hasField, inputsOf, subqueriesIn, termsIn } from './pipeline-fields.ts';
 import { hasAges } from './query-time.ts';
 
-export function pipelineHints(text: string, { filter, pipes }: Pipeline): FilterHint[] {
+export function pipelineHints(text: string, pipeline: Pipeline): FilterHint[] {
+  const { filter, pipes, isLogsql = false } = pipeline;
   return [
-    ...filterHints(termsIn({ filter, pipes: [] }), { text, made: [] }),
-    ...pipes.flatMap((pipe, i) => pipeHints(text, pipe, { filter, pipes: pipes.slice(0, i) })),
+    ...filterHints(termsIn({ filter, pipes: [] }), { text, made: [], isLogsql }),
+    ...pipes.flatMap((pipe, i) => pipeHints(text, pipe, { ...pipeline, pipes: pipes.slice(0, i) })),
   ];
 }
 
 function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
-  const terms = termsIn({ filter: ALL_RECORDS, pipes: [pipe] });
+  const [terms, { isLogsql = false }] = [termsIn({ filter: ALL_RECORDS, pipes: [pipe] }), earlier];
   // After `stats`, drop the hints with a `where` condition: stored records say nothing about aggregated rows.
   if (earlier.pipes.some(({ kind }) => kind === 'stats'))
-    return filterHints(terms, { text, made: fieldUse(earlier).columns ?? [] }).filter(
+    return filterHints(terms, { text, made: fieldUse(earlier).columns ?? [], isLogsql }).filter(
       ({ where }) => where === undefined,
     );
   const made = earlier.pipes.flatMap(addedFields);
-  const hints = [...filterHints(terms, { text, made }), ...numberHints(pipe)];
+  const hints = [...filterHints(terms, { text, made, isLogsql }), ...numberHints(pipe)];
   if (made.length === 0) return hints;
   const source = sourceOf(text, earlier);
   return [...hints, ...unpackHints(pipe, earlier)].map(
@@ -43,17 +45,19 @@ function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
 
 /**
  * The text of a query with only the stages that select records or add fields, on which a hint's condition is checked.
- * Stages with ages such as `_time:5m` are left out, because the check has its own time range.
+ * Stages with ages such as `_time:5m` are left out, because the check has its own time range, and so are those with
+ * subqueries.
  */
-function sourceOf(text: string, { filter, pipes }: Pipeline): string {
+function sourceOf(text: string, { filter, pipes, isLogsql }: Pipeline): string {
   const [first = '', ...rest] = splitPipeline(text);
+  const isFit = (stage: Pipeline): boolean => !hasAges(stage) && subqueriesIn(stage).length === 0;
   const kept = pipes.flatMap((pipe, i) =>
-    (pipe.kind === 'filter' || addedFields(pipe).length > 0) &&
-    !hasAges({ filter: ALL_RECORDS, pipes: [pipe] })
+    (pipe.kind === 'filter' || addedFields(pipe).length > 0) && isFit({ filter: ALL_RECORDS, pipes: [pipe] })
       ? (rest[i] ?? [])
       : [],
   );
-  return [hasAges({ filter, pipes: [] }) ? '*' : first.trim() || '*', ...kept].join(' |');
+  const all = `${isLogsql ? logsqlOptions() : ''}*`;
+  return [isFit({ filter, pipes: [] }) && first.trim() ? first : all, ...kept].join(' |');
 }
 
 /**

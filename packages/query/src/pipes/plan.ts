@@ -5,8 +5,9 @@ import type { Query } from '../filters/query.ts';
 import { type TimeZone, timeZoneNamed } from '../search/time-zone.ts';
 import { parsePipeline } from './parse-pipeline.ts';
 import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.ts';
-import { addedFields, hasField, removedFields } from './pipeline-fields.ts';
+import { addedFields, hasField, removedFields, subqueriesIn } from './pipeline-fields.ts';
 import { hasAges, periodOf, windowOfAges, withRates, withTimes } from './query-time.ts';
+import { withValues } from './subqueries.ts';
 
 /** The options that, with the query's text, are all that a replica needs to make the same plan as the coordinator. */
 export interface PlanOptions {
@@ -14,8 +15,10 @@ export interface PlanOptions {
   readonly timeZone?: string | undefined;
   /** Limits the rows of an aggregate. */
   readonly limit?: number | undefined;
-  /** The time from which `_time:5m` counts back. */
+  /** The time from which `_time:5m` counts back, unless the query states it. */
   readonly nowMs?: number | undefined;
+  /** The values of each subquery. Without them, a query that has subqueries can be planned, but not compiled. */
+  readonly lists?: readonly (readonly string[])[] | undefined;
 }
 
 /** How a query is executed. `filter` and `pipes` are the part that replicas run. */
@@ -38,14 +41,15 @@ interface CoordinatorPlan extends Plan {
   readonly window: TimeWindow;
   /**
    * The time from which ages such as `_time:5m` count back, for replicas and later pages. Set only if the query has
-   * ages.
+   * ages or subqueries.
    */
   readonly nowMs: number | undefined;
 }
 
 /** Parses and plans a query as a replica runs it, with rates left as counts and sums. Throws BAD_REQUEST. */
 export function planQuery(text: string, options: PlanOptions = {}): Plan {
-  return planPipeline(withFiltersJoined(parsePipeline(text)), options);
+  const pipeline = parsePipeline(text);
+  return planPipeline(pipeline, { ...options, nowMs: pipeline.nowMs ?? options.nowMs });
 }
 
 /**
@@ -56,15 +60,20 @@ export function planOnCoordinator(
   text: string,
   options: PlanOptions & { readonly nowMs: number; readonly window: TimeWindow },
 ): CoordinatorPlan {
-  const { filter, pipes } = withFiltersJoined(parsePipeline(text));
-  const window = windowOfAges(filter, options.window, options.nowMs);
-  const pipeline = { filter, pipes: withRates(pipes, periodOf(filter, window, options.nowMs)) };
-  const nowMs = hasAges(pipeline) ? options.nowMs : undefined;
+  const parsed = parsePipeline(text);
+  const { filter, pipes, nowMs: timeMs = options.nowMs } = parsed;
+  const leading = withFiltersJoined(parsed).filter;
+  const window = windowOfAges(leading, options.window, timeMs);
+  const pipeline = { filter, pipes: withRates(pipes, periodOf(leading, window, timeMs)) };
+  const nowMs = hasAges(pipeline) || subqueriesIn(pipeline).length > 0 ? timeMs : undefined;
   return { ...planPipeline(pipeline, { ...options, nowMs }), window, nowMs };
 }
 
 function planPipeline(pipeline: Pipeline, options: PlanOptions): Plan {
-  const { filter, pipes } = options.nowMs === undefined ? pipeline : withTimes(pipeline, options.nowMs);
+  const listed = options.lists === undefined ? pipeline : withValues(pipeline, options.lists);
+  const { filter, pipes } = withFiltersJoined(
+    options.nowMs === undefined ? listed : withTimes(listed, options.nowMs),
+  );
   const [context, repeated] = pipes.filter((pipe) => pipe.kind === 'context');
   if (context === undefined) return planMatches({ filter, pipes }, options);
   const at = pipes.indexOf(context);
@@ -120,7 +129,8 @@ function withLimitsFused(pipes: readonly Pipe[]): Pipe[] {
   for (const pipe of pipes) {
     const at = fused.findLastIndex((one) => one.kind === 'filter' || isAggregate(one));
     const earlier = fused[at];
-    if (pipe.kind === 'sort' && pipe.keys.length === 0 && pipe.offset === 0 && earlier?.kind === 'sort')
+    const isLimit = pipe.kind === 'sort' && pipe.keys.length === 0 && pipe.offset === 0 && !pipe.dividers;
+    if (isLimit && earlier?.kind === 'sort' && !earlier.dividers)
       fused[at] = { ...earlier, limit: Math.min(earlier.limit, pipe.limit) };
     else fused.push(pipe);
   }
@@ -128,10 +138,12 @@ function withLimitsFused(pipes: readonly Pipe[]): Pipe[] {
 }
 
 /** Whether the sort leaves the records in the order of their own times, in either direction. */
-function isInTimeOrder({ keys, offset }: SortPipe, before: readonly Pipe[]): boolean {
+function isInTimeOrder({ keys, offset, dividers }: SortPipe, before: readonly Pipe[]): boolean {
   // Unpacking never sets a built-in field.
   const changed = before.flatMap((pipe) =>
     pipe.kind === 'unpack' ? [] : [...addedFields(pipe), ...removedFields(pipe)],
   );
-  return offset === 0 && keys.every(({ field }) => field === '_time' && !hasField(changed, field));
+  return (
+    offset === 0 && !dividers && keys.every(({ field }) => field === '_time' && !hasField(changed, field))
+  );
 }

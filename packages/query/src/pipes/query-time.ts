@@ -1,8 +1,8 @@
 /** The parts of a query that depend on when it runs and on its time range: `_time:5m` and `rate()`. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import type { Query } from '../filters/query.ts';
-import type { MathStep, Pipe, Pipeline } from './pipe.ts';
+import { mapTerms, type Query, type Term } from '../filters/query.ts';
+import { type MathStep, mapFilters, type Pipe, type Pipeline } from './pipe.ts';
 import { termsIn } from './pipeline-fields.ts';
 
 export function hasAges(pipeline: Pipeline): boolean {
@@ -10,24 +10,11 @@ export function hasAges(pipeline: Pipeline): boolean {
 }
 
 /** Replaces ages by the times that they stand for. */
-export function withTimes({ filter, pipes }: Pipeline, nowMs: number): Pipeline {
-  const dated = <Part extends { readonly condition: Query }>(part: Part): Part => ({
-    ...part,
-    condition: filterAt(part.condition, nowMs),
-  });
-  return {
-    filter: filterAt(filter, nowMs),
-    pipes: pipes.map((pipe) => {
-      if (pipe.kind === 'filter') return { ...pipe, filter: filterAt(pipe.filter, nowMs) };
-      if (pipe.kind === 'stats') return { ...pipe, functions: pipe.functions.map(dated) };
-      return 'condition' in pipe ? dated(pipe) : pipe;
-    }),
-  };
+export function withTimes(pipeline: Pipeline, nowMs: number): Pipeline {
+  return mapFilters(pipeline, (filter) => mapTerms(filter, (term) => termAt(term, nowMs)));
 }
 
-export function filterAt(query: Query, nowMs: number): Query {
-  if (query.kind === 'not') return { ...query, operand: filterAt(query.operand, nowMs) };
-  if ('operands' in query) return { ...query, operands: query.operands.map((one) => filterAt(one, nowMs)) };
+function termAt(query: Term, nowMs: number): Query {
   if (query.kind !== 'range' || query.of !== 'age') return query;
   const bound = (operator: '>=' | '<', ageMs: number): Query => {
     return {

@@ -27,9 +27,11 @@ import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES 
  * The version of the search semantics. Raise it when a query matches, orders or merges differently. Only nodes with the
  * same version filter for each other.
  */
-export const SEARCH_RULES = 10;
+export const SEARCH_RULES = 11;
 
 export interface FilterRequest extends Pick<SearchDefinition, 'query' | 'goal'> {
+  /** The `lists` of every part's detection, which are sent only once. */
+  readonly lists?: SearchDefinition['detection']['lists'];
   readonly parts: readonly FilterPart[];
 }
 
@@ -83,13 +85,13 @@ const RUN_BLOCKS_MAX = 16;
 /** Runs a search on the requested segments of this replica. Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
   ports: FilterPorts,
-  { query, goal, parts }: FilterRequest,
+  { query, goal, parts, lists }: FilterRequest,
 ): SearchSteps<FilterResponse> {
-  const plan = ports.matcher.compilePlan(planQuery(query, parts[0]?.detection));
+  const plan = ports.matcher.compilePlan(planQuery(query, { ...parts[0]?.detection, lists }));
   const collector = collectorFor(goal, plan);
   const outcomes: SegmentOutcome[] = [];
   for (const { partition, detection, segments } of parts) {
-    const scanner = ports.scannerFor({ query, detection });
+    const scanner = ports.scannerFor({ query, detection: { ...detection, lists } });
     const done = yield* filterPart(
       { ...ports, scanner },
       { partition, compiled: planOn(plan, detection), collector },

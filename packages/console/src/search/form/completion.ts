@@ -40,6 +40,12 @@ const PIPES: Readonly<Record<PipeName, string>> = {
   unpack_json: 'from payload',
   unpack_logfmt: 'from message',
   stream_context: 'before 2 after 5',
+  format: '"<method> <path>" as request',
+  replace: '("secret", "***") at msg',
+  replace_regexp: '("[0-9]+", "N") at path',
+  copy: 'req.url as url',
+  first: '3 by (took)',
+  last: '3 by (took) partition by (host)',
 };
 const FUNCTIONS = ['by (', 'count()', ...STATS_FUNCTIONS.map((name) => `${name}(`)];
 const COMPLETIONS_MAX = 30;

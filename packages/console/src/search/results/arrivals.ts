@@ -2,7 +2,15 @@
  * Follows a search by arrival: a new row goes to the top, whatever time it states. Below the arrivals is the first page
  * of the search, which is reloaded regularly so that removed records disappear.
  */
-import { fieldUse, hasField, isAggregate, parsePipeline, type QueryRow, splitPipeline } from '@mendlog/query';
+import {
+  fieldUse,
+  hasField,
+  isAggregate,
+  parsePipeline,
+  type QueryRow,
+  splitPipeline,
+  subqueriesIn,
+} from '@mendlog/query';
 import { authorization } from '../../api.ts';
 import { failureOf } from '../../failure.ts';
 import type { Search } from '../query.ts';
@@ -45,8 +53,9 @@ export class Arrivals {
   get isPossible(): boolean {
     const { text, pipes, scope } = this.#search;
     if (scope.consistency || pipes.some((pipe) => isAggregate(pipe) || pipe.kind === 'context')) return false;
-    const { removed } = fieldUse(parsePipeline(text));
-    return !KEY_FIELDS.some((name) => hasField(removed, name));
+    const pipeline = parsePipeline(text);
+    const { removed } = fieldUse(pipeline);
+    return subqueriesIn(pipeline).length === 0 && !KEY_FIELDS.some((name) => hasField(removed, name));
   }
 
   /** Shows the rows until the stream ends or falls behind, and resolves to the last. It can then be called again. */

@@ -1,6 +1,6 @@
 /** The inputs of the search RPCs between nodes. */
 import { allRows, LIMITS, ROW_BYTES } from '@mendlog/core';
-import { SEARCH_RULES } from '@mendlog/query';
+import { QUERY_LIMITS, SEARCH_RULES } from '@mendlog/query';
 import { z } from 'zod';
 import {
   Bytes,
@@ -47,6 +47,11 @@ const FilterPart = z.object({
 
 const OwnRulesInput = z.object({
   query: z.string(),
+  lists: z
+    .array(z.array(z.string()).max(QUERY_LIMITS.subqueryValuesMax).readonly())
+    .max(QUERY_LIMITS.subqueriesMax)
+    .readonly()
+    .optional(),
   rules: z.literal(SEARCH_RULES),
   goal: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('aggregate'), window }),

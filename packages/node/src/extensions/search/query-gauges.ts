@@ -45,7 +45,7 @@ export function gaugeLayoutOf(query: string): GaugeLayout {
     ...stats.functions.filter(({ name }) => !computed.has(name)),
     ...[...computed].map((name) => ({ name, kind: 'math' as const })),
   ]
-    .filter(({ kind }) => kind !== 'example')
+    .filter(({ kind }) => !['example', 'uniq_values', 'row_any'].includes(kind))
     .map(({ name, kind }) => ({ field: name, name: identifierOf(`mendlog_query_${name}`), kind }));
   expectDistinct(labels);
   expectDistinct(gauges);

@@ -9,9 +9,12 @@ import {
   NO_LIMIT,
   type Plan,
   type PlanOptions,
+  parsePipeline,
   parseSearchCursor,
   planOnCoordinator,
   type QueryRow,
+  subqueriesIn,
+  subqueryValues,
   TopHits,
   withTimesIn,
 } from '@mendlog/query';
@@ -37,7 +40,15 @@ export async function runQuery(called: QueryScope, given: QueryInput): Promise<Q
   const input = { ...given, q: withTimesIn(given.timeZone, given.q) };
   const { q, cursor, timeZone, limit } = input;
   const firstPageMs = Number(CURSOR.exec(cursor ?? '')?.[2] ?? called.nowMs);
+  // A subquery has the partitions, time range and permissions of its query.
+  const inner: QueryResult[] = [];
+  for (const text of subqueriesIn(parsePipeline(q)))
+    inner.push(
+      await runQuery({ ...called, nowMs: firstPageMs }, { q: text, partition: given.partition, timeZone }),
+    );
+  const listed = inner.length > 0 && { lists: inner.map(({ rows }) => subqueryValues(rows)) };
   const { window, nowMs, ...plan } = planOnCoordinator(q, {
+    ...listed,
     timeZone,
     limit,
     window: called.window,
@@ -46,7 +57,8 @@ export async function runQuery(called: QueryScope, given: QueryInput): Promise<Q
   const scope: QueryScope = {
     ...called,
     window,
-    search: (query, collector, options, only) => called.search(query, collector, { ...options, nowMs }, only),
+    search: (query, collector, options, only) =>
+      called.search(query, collector, { ...options, nowMs, ...(query === q && listed) }, only),
   };
   const compiled = scope.matcher.compilePlan(plan);
   let result: Found;
@@ -61,8 +73,9 @@ export async function runQuery(called: QueryScope, given: QueryInput): Promise<Q
   }
   const { warnings: own = [], records, ...rest } = result;
   const diagnosis = await diagnose(scope, input, { ...rest, records });
-  const warnings = [...new Set([...own, ...diagnosis.warnings])];
-  const mistakes = [...new Set(diagnosis.mistakes)];
+  const diagnoses = [...(cursor === undefined ? inner : []), diagnosis];
+  const warnings = [...new Set([...own, ...diagnoses.flatMap((one) => one.warnings ?? [])])];
+  const mistakes = [...new Set(diagnoses.flatMap((one) => one.mistakes ?? []))];
   const [replicas] = result.partitions
     .map((partition) => scope.confirmations(partition))
     .sort((a, b) => a.confirmed - b.confirmed || b.total - a.total);

@@ -55,6 +55,8 @@ const TERMS_PER_STEP = 8;
 const SORTED_ROWS_PER_STEP = 2000;
 
 function stepsOf(pipe: Pipe): number {
+  // The work of these depends on the number of sets or matches, which the query does not show.
+  if ((pipe.kind === 'sort' && pipe.dividers) || (pipe.kind === 'replace' && pipe.isRegexp)) return Infinity;
   if (pipe.kind === 'sort') return 1 + (pipe.offset + pipe.limit) / SORTED_ROWS_PER_STEP;
   return pipe.kind === 'stats' ? pipe.keys.length + pipe.functions.length : 1;
 }

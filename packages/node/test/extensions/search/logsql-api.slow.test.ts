@@ -88,7 +88,7 @@ async function tail(parameters: object, options: Options = {}) {
 }
 
 test('LogsQL API: a row has the names that Grafana shows, and its health check passes', async () => {
-  expect(await ask('query', { query: '{partition="api"} n:=0' })).toEqual([
+  expect(await ask('query', { query: '{partition="api"} n:=0 # the first\n;' })).toEqual([
     {
       _time: expect.stringMatching(/^2026-12-23T04:26:40/),
       _msg: '=line 0',
@@ -179,6 +179,53 @@ test('LogsQL API: no query escapes its extra filters', async () => {
     ['20', '10', '0'].map((n) => ({ n })),
   );
   expect(await ask('query', [['query', '*) or (*'], ...filters])).toMatch(/^400 /);
+});
+
+test('LogsQL API: a subquery has the permissions, time range and extra filters of its query', async () => {
+  await client.partition('sub.open').appendAll(['user=ann ok=1', 'user=bob ok=1', 'user=bob ok=0 failed']);
+  await client.partition('sub.closed').append('user=ann ok=0 failed');
+  const { token } = await client.createToken('sub', { prefix: 'sub.', read: ['open'] });
+  const query = 'ok:1 user:in(_raw:failed | fields user) | uniq by (user)';
+  expect(await ask('query', { query })).toEqual([{ user: 'ann' }, { user: 'bob' }]);
+  expect(await ask('query', { query }, { token })).toEqual([{ user: 'bob' }]);
+  expect(await ask('query', { query, extra_filters: '-partition:=sub.closed' })).toEqual([{ user: 'bob' }]);
+  const named = '{partition="open"} user:in({partition="closed"} | fields user)';
+  expect(await ask('query', { query: named }, { token })).toMatch(/^403 /);
+  const earlier = '{partition="api"} n:in({partition="api"} | math n + 2 as n | fields n) | fields n';
+  const range = { start: `${START_MS + 5000}`, end: `${START_MS + 8000}` };
+  expect(await ask('query', { query: earlier, ...range })).toEqual([{ n: '7' }]);
+});
+
+test('a subquery finds up to 10,000 values, for pages and aggregates, and reports its mistakes', async () => {
+  const id = (n: number) => String(n).padStart(36, 'x');
+  await client
+    .partition('ids')
+    .appendAll(Array.from({ length: 10_001 }, (_, n) => ({ n, user: id(n), long: id(n).repeat(2) })));
+  const filter = 'user:in(n:>0 | fields user)';
+  expect(await client.query('ids', `${filter} | stats count() n`)).toMatchObject({ rows: [{ n: 10_000 }] });
+  const { next } = await client.query('ids', filter, { limit: 2 });
+  expect((await client.query('ids', `${filter} | fields n`, { limit: 1, cursor: next })).rows).toEqual([
+    { n: 9998 },
+  ]);
+  for (const query of ['user:in(* | fields user)', 'long:in(n:>0 | fields long)'])
+    await expect(client.query('ids', query)).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  expect((await client.query('ids', 'user:in(* | fields usser)')).mistakes).toEqual([
+    expect.stringContaining('did you mean user?'),
+  ]);
+  await expect(Array.fromAsync(client.search('ids', filter))).rejects.toThrow('without pipes');
+});
+
+test('LogsQL API: top and limit apply to each step', async () => {
+  const ranged = async (pipes: string) => {
+    const range = { step: '10s', start: `${START_MS}`, end: `${START_MS + 20_000}` };
+    const { data } = await ask('stats_query_range', { query: `{partition="api"} | ${pipes}`, ...range });
+    return data.result.map(({ metric, values }: { metric: { level: string }; values: string[][] }) => [
+      metric.level,
+      values.map(([, n]) => n),
+    ]);
+  };
+  expect(await ranged('top 1 by (level)')).toEqual([['info', ['9', '9']]]);
+  expect(await ranged('stats by (level) count() c | sort by (c) | limit 1')).toEqual([['error', ['1', '1']]]);
 });
 
 test.for(['unpack_json', 'extract "zzz<partition>"', 'rename x* as *'])(
@@ -284,7 +331,8 @@ test('LogsQL API: a mount serves it, and a tail does not hold up a shutdown', as
 
 test.for<[string, object, string]>([
   ['query', {}, '400 .*query is required'],
-  ['query', { query: '* | format "x"' }, '400 .*unknown pipe format'],
+  ['query', { query: '* | facets' }, '400 .*unknown pipe facets'],
+  ['query', { query: '*', extra_filters: 'a), global_filter=(b' }, '400 .*not opened'],
   ['query', { query: '*', start: 'yesterday' }, '400 .*start must be a time'],
   ['query', { query: '*', limit: '-1' }, '400 .*limit must be'],
   ['query', { query: '*', extra_filters: '{"a":1}' }, '400 .*extra filter in JSON'],
@@ -301,10 +349,11 @@ test.for<[string, object, string]>([
   ['stats_query', { query: '*' }, '400 .*needs a pipe'],
   ['stats_query', { query: '{partition="apu"} | count()' }, '400 .*no partition'],
   ['stats_query', { query: '{partition="api"} mssg:x | count()' }, '400 .*did you mean'],
-  ['stats_query_range', { query: '* | count() | limit 1', step: '1h' }, '400 .*each step'],
+  ['stats_query_range', { query: '* | limit 1 | count()', step: '1h' }, '400 .*each step'],
   ['stats_query_range', { query: '* | fields n | count()', step: '1h' }, '400 .*each step'],
   ['stats_query_range', { query: '* | count()', step: '1ms', start: '1h', end: 'now' }, '413 .*steps'],
   ['tail', { query: '* | limit 1' }, '400 .*cannot have the pipe'],
+  ['tail', { query: 'a:in(* | fields a)' }, '400 .*subquery'],
   ['tail', { query: 'a:~"("' }, '400 .*parenthesis is not closed'],
   ['tail', { query: '{partition="a@b"}' }, '400 .*partition'],
 ])('LogsQL API: %s refuses %j', async ([route, parameters, error]) => {

@@ -144,7 +144,7 @@ test('query: a log format applies to compressed records, whatever earlier querie
   await expect(app.update({ logFormat: { timeField: 'at' } })).rejects.toThrow('invalid log format');
   expect(await sum('*', january)).toEqual({ c: 1, n: 5 });
   expect(await sum('verb:=serv verb:* _level:fatal')).toEqual({ c: 7, n: 7 });
-  const { rows, warnings } = await client.query('app', 'rare | fields verb, _level');
+  const { rows, warnings } = await client.query('app', 'rare:1 | fields verb, _level');
   expect([rows, warnings]).toEqual([[{ verb: 'serv', _level: 'fatal' }], undefined]);
   expect(await app.update({ logFormat: null })).not.toHaveProperty('logFormat');
   expect(await sum('_level:fatal')).toMatchObject({ c: 0 });

@@ -131,14 +131,14 @@ test('search: values are returned as stored, and deleted, replaced and trimmed o
   const stored = client.partition('stored', { codec: bytesCodec });
   const { id } = await stored.append(Buffer.from('found but trimmed'));
   await stored.put('k', Buffer.from('found but replaced'));
-  await stored.put('k', Buffer.from('{"found": 12345678901234567890}'));
+  await stored.put('k', Buffer.from('{"found x": 12345678901234567890}'));
   await stored.put('gone', Buffer.from('found but deleted'));
   await stored.delete('gone');
   await stored.append(Buffer.from('found \xff', 'latin1'));
   await stored.trim(id);
   expect((await get('?partition=stored&q=found')).records).toMatchObject([
     { messageBase64: 'Zm91bmQg/w==' },
-    { key: 'k', message: '{"found": 12345678901234567890}' },
+    { key: 'k', message: '{"found x": 12345678901234567890}' },
   ]);
   const [hit] = await all(client.search('stored', 'found', { codec: bytesCodec, limit: 1 }));
   expect(hit?.value).toEqual(Buffer.from('found \xff', 'latin1'));

@@ -105,14 +105,15 @@ export class FilterDispatch {
         last.rows.push(row);
       else runs.push({ partition: row.partition, rows: [row] });
     }
+    const { lists, ...options } = detection.options;
     const parts = runs.map(({ partition, rows }) => ({
       partition,
       segments: rows.map(({ index, digest, times, exactTimes }) => {
         return { index, digest, times, wantsTimes: exactTimes === undefined };
       }),
-      detection: detectionOn(partition, detection),
+      detection: detectionOn(partition, { ...detection, options }),
     }));
-    return { query, goal: collector.goal, parts };
+    return { query, goal: collector.goal, parts, ...(lists && { lists }) };
   }
 
   /**

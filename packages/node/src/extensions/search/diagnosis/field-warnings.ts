@@ -51,7 +51,7 @@ export async function fieldWarnings(
     unknownWarnings(
       evidence,
       lacks.filter(({ isUnknown }) => isUnknown),
-      answer.text,
+      answer,
       mistakes,
     ),
     ...lacks.filter(({ isUnknown }) => !isUnknown).map((lack) => lackWarnings(evidence, lack)),
@@ -104,7 +104,7 @@ async function lackWarnings(
 async function unknownWarnings(
   evidence: Evidence,
   unknown: readonly Lack[],
-  text: string,
+  { text, pipeline }: Answer,
   mistakes: Set<string>,
 ): Promise<string[]> {
   if (unknown.length === 0) return [];
@@ -127,8 +127,10 @@ async function unknownWarnings(
         ? `${problem}${problem.endsWith('?') ? '' : '.'}${COLON_HINT}`
         : problem;
       // Quotes say that the name is meant, and so does a record from before the time range.
-      if (absent.includes(field) && !text.includes(quote(field)) && isMisspelled(field, names))
-        mistakes.add(warning);
+      // In LogsQL, a line's own level and partition are tested along with the built-in ones.
+      const isMeant =
+        text.includes(quote(field)) || (pipeline.isLogsql && ['level', 'partition'].includes(field));
+      if (absent.includes(field) && !isMeant && isMisspelled(field, names)) mistakes.add(warning);
       return warning;
     });
 }

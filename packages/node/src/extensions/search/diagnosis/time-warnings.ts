@@ -10,6 +10,7 @@ import {
   type Query,
   reportingFormat,
   splitPipeline,
+  subqueriesIn,
   type TimeTally,
   termsIn,
   timeZoneNamed,
@@ -95,8 +96,8 @@ export async function missedWarnings(
   const isRecent = tallies.length > 0;
   const untimed = await evidence.find(UNTIMED, later, { window, isRecent });
   const mixed = await evidence.find(STATES_TIME, untimed, { isRecent });
-  const filter = (terms.length === 0 && splitPipeline(text)[0]?.trim()) || '*';
-  const missed = await evidence.find(`${UNTIMED} (${filter})`, mixed, { window, isRecent });
+  const filter = terms.length === 0 && subqueriesIn(pipeline).length === 0 ? splitPipeline(text)[0] : '*';
+  const missed = await evidence.find(`${filter} | filter ${UNTIMED}`, mixed, { window, isRecent });
   if (missed.length === 0) return [];
   return [
     `this time range may miss records of ${evidence.list(missed)} that have no time of their own and were written after it; to find them, query ${UNTIMED} without a time range`,

@@ -1,7 +1,7 @@
 /** Reads the parameters of a LogsQL request, from its form and its URL. Every method throws BAD_REQUEST. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { ALL_TIME, amountOf, DURATION, NO_LIMIT, normalizeLogsql, QUERY_LIMITS, quote } from '@mendlog/query';
+import { ALL_TIME, amountOf, DURATION, NO_LIMIT, QUERY_LIMITS, quote } from '@mendlog/query';
 import { z } from 'zod';
 import { isoTimeOf } from '../../../common/iso-time.ts';
 
@@ -60,7 +60,7 @@ export class Parameters {
   /** The time at which the query is evaluated. */
   get timeMs(): number {
     const ns = this.#timeNs('time') ?? this.#timeNs('end');
-    return ns === undefined ? this.nowMs : Number(ns / NS_PER_MS);
+    return ns === undefined ? this.nowMs : Math.min(Number(ns / NS_PER_MS), 1e14 - 1);
   }
 
   /** The milliseconds that overlap the range from `start` to just before `end`. */
@@ -118,7 +118,7 @@ function nanosecondsOf(text: string, nowMs: number): bigint | undefined {
 }
 
 function filterOf(text: string, test: (field: string, list: string) => string): string {
-  if (!/^\{"(?:[^"\\]|\\.)*"\s*:/.test(text)) return normalizeLogsql(text);
+  if (!/^\{"(?:[^"\\]|\\.)*"\s*:/.test(text)) return text;
   try {
     return Object.entries(JsonFilter.parse(JSON.parse(text)))
       .map(([field, values]) => test(quote(field), [values].flat().map(quote).join(',')))

@@ -7,18 +7,38 @@ import {
   fieldUse,
   hasField,
   isAggregate,
-  normalizeLogsql,
+  type LogsqlOptions,
+  logsqlOptions,
+  namedPartitions,
   type Pipe,
+  parseFilter,
   parsePipeline,
+  type RowNames,
+  rowNamesOf,
   splitPipeline,
-  type Translation,
-  translateLogsql,
 } from '@mendlog/query';
 import { type CallContext, handleAdmitted } from '../../../api/calls/call-pipeline.ts';
 import type { Exchange } from '../../../api/http/log-body.ts';
 import { listInSlices } from '../../../common/in-slices.ts';
 import { type QueryResult, search } from '../procedures.ts';
 import type { Parameters } from './parameters.ts';
+
+/** How the request's own text is read. Its pipes keep their names, by which the results are shown. */
+const AS_WRITTEN = { isLogsql: true, keepsNames: true };
+
+/** A query for `search.rows`. */
+interface Composed {
+  readonly text: string;
+  readonly window: TimeWindow;
+  /** The only partitions that can match, if the query names them, as names and `prefix*` patterns. */
+  readonly partitions: readonly string[] | undefined;
+  readonly names: RowNames;
+}
+
+/** A time range in whole steps, which replaces that of the request. With `steps`, each step is aggregated by itself. */
+interface Range extends Pick<LogsqlOptions, 'steps'> {
+  readonly window: TimeWindow;
+}
 
 /** A pipe of the request's query, with its text. */
 export type WrittenPipe = Pipe & { readonly text: string };
@@ -38,12 +58,13 @@ export class LogsqlRequest {
   constructor(exchange: Exchange, parameters: Parameters) {
     this.exchange = exchange;
     this.parameters = parameters;
-    const source = normalizeLogsql(parameters.required('query'));
-    const [filter = '', ...texts] = splitPipeline(source);
+    // vlogscli ends a query with a semicolon. The line feed ends a comment, so that pipes can be added.
+    const source = `${parameters.required('query').trimEnd().replace(/;$/, '')}\n`;
+    const [filter = '', ...texts] = splitPipeline(source, AS_WRITTEN);
     this.#filter = filter;
     const pipes = /^(?:1|t|true)$/i.test(parameters.text('ignore_pipes') ?? '')
       ? []
-      : parsePipeline(source).pipes;
+      : parsePipeline(source, AS_WRITTEN).pipes;
     this.pipes = pipes.map((pipe, i) => ({ ...pipe, text: texts[i] as string }));
   }
 
@@ -61,20 +82,27 @@ export class LogsqlRequest {
     return end < 0 ? this.pipes : this.pipes.slice(0, end);
   }
 
-  /** Translates the request's filters with these pipes. A `range` replaces the request's own. Throws BAD_REQUEST. */
-  translate(pipes: readonly (WrittenPipe | string)[], range?: TimeWindow | 'live'): Translation {
+  /** Composes a query of the request's filters and these pipes. Throws BAD_REQUEST. */
+  compose(pipes: readonly (WrittenPipe | string)[], range?: Range | 'live'): Composed {
     const { parameters } = this;
-    const texts = pipes.map((pipe) => (typeof pipe === 'string' ? pipe : pipe.text));
-    return translateLogsql([this.#filter, ...texts].join(' | '), {
-      filters: [...parameters.extraFilters, ...(range === undefined ? parameters.exactBounds : [])],
-      window: range === 'live' ? ALL_TIME : (range ?? parameters.window),
-      nowMs: range === 'live' ? undefined : parameters.timeMs,
-    });
+    const filters = [...parameters.extraFilters, ...(range === undefined ? parameters.exactBounds : [])];
+    // A filter that is valid by itself cannot reach outside its parentheses.
+    for (const filter of filters) parseFilter(filter, AS_WRITTEN);
+    const { window, steps }: Range = range === 'live' ? { window: ALL_TIME } : (range ?? parameters);
+    const options = logsqlOptions({ now: range === 'live' ? range : parameters.timeMs, filters, steps });
+    const piped = pipes.map((pipe) => ` | ${typeof pipe === 'string' ? pipe : pipe.text}`).join('');
+    const text = options + this.#filter + piped;
+    return {
+      text,
+      window,
+      partitions: namedPartitions(text),
+      names: rowNamesOf(parsePipeline(piped, AS_WRITTEN).pipes),
+    };
   }
 
   /** Runs a query, or continues it at a cursor. Rejects like `search.rows`. */
   async run(
-    { text, window: { fromMs, toMs }, partitions }: Pick<Translation, 'text' | 'window' | 'partitions'>,
+    { text, window: { fromMs, toMs }, partitions }: Omit<Composed, 'names'>,
     context: CallContext,
     cursor?: string,
   ): Promise<QueryResult> {
@@ -95,8 +123,8 @@ export class LogsqlRequest {
   }
 
   /** Runs the request's filters with pipes that end in an aggregate. */
-  async aggregate(pipes: readonly (WrittenPipe | string)[], range?: TimeWindow): Promise<Aggregate> {
-    const { names, ...query } = this.translate(pipes, range);
+  async aggregate(pipes: readonly (WrittenPipe | string)[], range?: Range): Promise<Aggregate> {
+    const { names, ...query } = this.compose(pipes, range);
     const { rows, warnings, mistakes } = await this.run(query, this.exchange.context);
     const named = rows.values().map((row) => new Map(names.entriesOf(row)));
     return { warnings, mistakes, rows: await listInSlices(this.exchange.context.clock, named) };

@@ -23,7 +23,7 @@ export async function sendRows(request: LogsqlRequest): Promise<void> {
   const { parameters, exchange } = request;
   const limit = parameters.count('limit');
   let [skipped, left] = limit === undefined ? [0, Infinity] : [parameters.count('offset') ?? 0, limit];
-  const query = request.translate(pipesOf(request, skipped + left));
+  const query = request.compose(pipesOf(request, skipped + left));
   const { type, header, lineOf } = await formatOf(request);
   const [context, stream] = [exchange.streamed('finite'), new StreamedResponse(exchange.response, type)];
   for (let [cursor, start]: [string | undefined, string] = [undefined, header]; ;) {

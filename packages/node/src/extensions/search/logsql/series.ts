@@ -10,7 +10,6 @@ import {
   logsqlName,
   NO_LIMIT,
   quote,
-  type StatsPipe,
 } from '@mendlog/query';
 import { groupInSlices, listInSlices, sortInSlices } from '../../../common/in-slices.ts';
 import { invalid, type Parameters } from './parameters.ts';
@@ -20,15 +19,12 @@ import { HITS } from './values.ts';
 const STEPS_MAX = 50_000;
 /** The limit of steps times series in `hits`, which also lists the steps without a match. */
 const POINTS_MAX = 250_000;
-/** Matches a `stats` pipe up to its first function. */
-const STATS_START = /^\s*(?:stats\b)?\s*(?:(?:by\s*)?\((?:"(?:[^"\\]|\\.)*"|[^")])*\))?/is;
 
 interface Steps {
   readonly stepMs: number;
+  readonly offsetMs: number;
   /** The requested range, widened to whole steps. */
   readonly window: TimeWindow;
-  /** The key for `stats`. */
-  readonly key: string;
 }
 
 interface Sample {
@@ -39,9 +35,10 @@ interface Sample {
 
 export async function hits(request: LogsqlRequest): Promise<object> {
   const [{ parameters }, { clock }] = [request, request.exchange.context];
-  const [{ stepMs, window, key }, fields] = [stepsOf(parameters), [...new Set(parameters.list('field'))]];
-  const stats = `stats by (${[key, ...fields.map(quote)].join(', ')}) count() as ${HITS}`;
-  const { rows, warnings } = await request.aggregate([...request.recordPipes, stats], window);
+  const [{ window, ...steps }, fields] = [stepsOf(parameters), [...new Set(parameters.list('field'))]];
+  const { stepMs } = steps;
+  const stats = `stats by (${fields.map(quote).join(', ')}) count() as ${HITS}`;
+  const { rows, warnings } = await request.aggregate([...request.recordPipes, stats], { window, steps });
   const timeOf = (row: Aggregate['rows'][number]): number => Date.parse(row.get('_time') ?? '');
   const totalOf = (own: Aggregate['rows']): number =>
     own.reduce((sum, row) => sum + Number(row.get(HITS)), 0);
@@ -94,23 +91,13 @@ export async function statsQuery(request: LogsqlRequest): Promise<object> {
 }
 
 export async function statsQueryRange(request: LogsqlRequest): Promise<object> {
-  const { window, key } = stepsOf(request.parameters);
-  const labels = labelsOf(request.pipes);
-  const firstStats = request.pipes.findIndex(({ kind }) => kind === 'stats');
-  const pipes = request.pipes.map((pipe, i) => {
-    const keepsSteps =
-      pipe.kind === 'stats'
-        ? pipe.ranked === undefined && pipe.functions.length > 0
-        : i < firstStats
-          ? i < request.recordPipes.length
-          : pipe.kind !== 'sort' || (pipe.limit === NO_LIMIT && pipe.offset === 0);
-    if (!keepsSteps)
-      throw invalid(`the pipe "${pipe.text.trim()}" cannot be applied to each step of a range`);
-    return pipe.kind === 'stats'
-      ? `stats by (${[key, ...keysOf(pipe)].join(', ')}) ${pipe.text.replace(STATS_START, '')}`
-      : pipe;
-  });
-  const { rows, warnings } = await request.aggregate(pipes, window);
+  const { window, ...steps } = stepsOf(request.parameters);
+  const { pipes, recordPipes } = request;
+  const labels = labelsOf(pipes);
+  const unfit = pipes[recordPipes.length];
+  if (unfit !== undefined && unfit.kind !== 'stats')
+    throw invalid(`the pipe "${unfit.text.trim()}" cannot be applied to each step of a range`);
+  const { rows, warnings } = await request.aggregate(pipes, { window, steps });
   if (rows.some((row) => !row.has('_time'))) throw invalid('the pipes after stats must keep _time');
   const { clock } = request.exchange.context;
   const series = await groupInSlices(clock, samplesOf(rows, labels), ({ metric }) => JSON.stringify(metric));
@@ -134,7 +121,7 @@ function stepsOf(parameters: Parameters): Steps {
     toMs: hasEnd ? startOf(toMs) + stepMs - 1 : toMs,
   };
   if (hasStart && hasEnd) stepCount(window, stepMs);
-  return { stepMs, window, key: `_time:${stepMs}ms offset ${offsetMs}ms` };
+  return { stepMs, offsetMs, window };
 }
 
 /** Throws TOO_LARGE. */
@@ -147,26 +134,25 @@ function stepCount({ fromMs, toMs }: TimeWindow, stepMs: number): number {
   );
 }
 
-/** The text of a pipe's keys, except that of its time. */
-function keysOf({ keys }: StatsPipe): string[] {
-  return keys
-    .filter(({ field }) => field !== '_time')
-    .map((key) => quote(key.field) + ('step' in key ? `:${key.step} offset ${key.offset ?? 0}` : ''));
-}
-
-/** The fields that tell the series apart: the keys of the last `stats`, as later pipes leave them. */
+/** The fields that tell the series apart: the keys of the last `stats` and any other text, as later pipes leave them. */
 function labelsOf(pipes: readonly WrittenPipe[]): string[] {
   const at = pipes.findLastIndex(({ kind }) => kind === 'stats');
   const stats = pipes[at];
   if (stats?.kind !== 'stats' || stats.functions.length === 0)
     throw invalid('the query needs a pipe such as "| stats count()"');
-  let labels = stats.keys.map(({ name }) => name);
+  let labels = [...stats.keys, ...stats.functions.filter(({ kind }) => kind === 'row_any')].map(
+    ({ name }) => name,
+  );
   for (const pipe of pipes.slice(at + 1)) {
     if (pipe.kind === 'rename' && !pipe.text.includes('*'))
       for (const { from, to } of pipe.pairs) labels = labels.map((name) => (name === from ? to : name));
-    else if (!['filter', 'sort', 'math', 'fields', 'delete'].includes(pipe.kind))
+    else if (pipe.kind === 'copy' && !pipe.text.includes('*'))
+      for (const { from, to } of pipe.pairs)
+        labels = [...labels.filter((name) => name !== to), ...(labels.includes(from) ? [to] : [])];
+    else if (pipe.kind === 'format') labels.push(pipe.from);
+    else if (!['filter', 'sort', 'math', 'replace', 'fields', 'delete'].includes(pipe.kind))
       throw invalid(`the pipe "${pipe.text.trim()}" cannot follow stats here`);
-    else labels = labels.filter((name) => !addedFields(pipe).includes(name));
+    else if (pipe.kind === 'math') labels = labels.filter((name) => !addedFields(pipe).includes(name));
   }
   const { columns = [] } = fieldUse({ filter: ALL_RECORDS, pipes });
   return labels.filter((name) => name !== '_time' && hasField(columns, name)).map(logsqlName);

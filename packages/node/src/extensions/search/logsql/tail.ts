@@ -13,7 +13,7 @@ export async function sendTail(request: LogsqlRequest): Promise<never> {
   const { parameters, exchange, pipes } = request;
   const unfit = pipes.find((pipe) => isAggregate(pipe) || pipe.kind === 'context');
   if (unfit !== undefined) throw invalid(`a tail cannot have the pipe "${unfit.text.trim()}"`);
-  const { text, names, partitions } = request.translate(pipes, 'live');
+  const { text, names, partitions } = request.compose(pipes, 'live');
   return await followPartitions(exchange, {
     text,
     patterns: partitions ?? ['*'],

@@ -18,9 +18,9 @@ interface Values {
 export const HITS = '_mendlog_hits';
 
 export async function fieldNames(request: LogsqlRequest): Promise<Values> {
-  const query = request.translate([...request.pipes, 'field_names']);
+  const query = request.compose([...request.pipes, 'field_names']);
   const { rows, warnings } = await request.run(query, request.exchange.context);
-  const { names } = request.translate(request.pipes);
+  const { names } = request.compose(request.pipes);
   const values = rows
     .values()
     .flatMap((row) => names.namesOf(String(row.name)).map((value) => ({ value, hits: Number(row.hits) })));
@@ -50,7 +50,7 @@ async function valuesOf(request: LogsqlRequest, field: string, limit: number | u
   const [name, part] = [quote(field), request.parameters.text('filter')];
   const { rows, warnings } = await request.aggregate([
     ...request.pipes,
-    ...(part === undefined || field === '_stream' ? [] : [`filter ${name}:/${escapeRegex(part)}/`]),
+    ...(part === undefined || field === '_stream' ? [] : [`filter ${name}:~${quote(escapeRegex(part))}`]),
     limit === undefined
       ? `stats by (${name}) count() as ${HITS}`
       : `top ${limit} by (${name}) hits as ${HITS}`,

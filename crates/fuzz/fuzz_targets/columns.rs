@@ -79,14 +79,11 @@ fuzz_target!(|input: &[u8]| {
         };
         if let [0, count, ..] = numbers_in(&search(program, &batch))[..] { Some(count) } else { None }
     };
-    // A phrase or a comparison.
-    let term = [
-        numbers(&[4 + usize::from(kind & 2)]),
-        string(field),
-        string(text),
-        numbers(&[usize::from(flags % 16)]),
-    ]
-    .concat();
+    // A phrase or a comparison. A phrase keeps its case only in a field.
+    let flags = flags % if field.is_empty() && kind & 2 == 0 { 4_u8 } else { 32 };
+    let term =
+        [numbers(&[4 + usize::from(kind & 2)]), string(field), string(text), numbers(&[usize::from(flags)])]
+            .concat();
     let listing = [term.clone(), numbers(&[0, 63, 0])].concat();
     let negated = [numbers(&[2]), term, numbers(&[0, 63, 0])].concat();
     let grouping =

@@ -33,16 +33,21 @@ fuzz_target!(|input: &[u8]| {
     let [a, b, line] = rest.splitn(3, |&byte| byte == b'\n').collect::<Vec<_>>()[..] else { return };
     let flags = usize::from(flags);
     let source = [number(0), number(0), string(b"_raw"), number(flags % 3)].concat();
-    let pipe = match kind % 8 {
+    let pipe = match kind % 16 {
         0 => vec![number(5), source, list(a, string), string(b), number(0)],
-        1 => vec![number(6), source, number(flags % 2), list(a, string), string(b)],
+        1 => vec![number(6), source, number(flags % 2), list(a, string), string(b), number(flags / 2 % 2)],
         2 => vec![number(7), list(a, string)],
-        3 => vec![number(8), number(1), string(a), string(b)],
-        4 => vec![number(9), number(1), string(a), list(b, math_step)],
+        3 => vec![number(8), number(1), string(a), string(b), number(flags % 2)],
+        4 => vec![number(9), number(1), string(a), list(b, math_step), number(flags % 2)],
         5 => vec![number(0), number(7), string(b"_raw"), string(a), string(b)],
-        6 => vec![number(0), number(6), string(b"_raw"), string(a), number(flags % 8)],
+        6 => vec![number(0), number(6), string(b"_raw"), string(a), number(flags % 32)],
+        8 => vec![number(10), source, number(0), number(1), string(a), string(b), number(flags % 5)],
+        9 => {
+            let replacement = [number(1), string(b), number(flags % 4)].concat();
+            vec![number(10), source, number(2), string(a), number(0), replacement, number(flags)]
+        }
         // Pass raw bytes to fuzz the program decoder.
-        _ => vec![number(5 + flags % 5), a.to_vec()],
+        _ => vec![number(5 + flags % 6), a.to_vec()],
     };
     let program = [[0, 0, 1, 63, 1].map(number).concat(), pipe.concat()].concat();
     let frames = &[&[0; 26][..], line].concat();

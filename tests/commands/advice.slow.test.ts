@@ -297,7 +297,7 @@ test(
     await using interrupted = mendlog(args);
     await expect.poll(() => statSync(file).size, { ...SOON, interval: 1 }).toBeGreaterThan(0);
     interrupted.kill('SIGINT');
-    expect((await interrupted.ended).stderr).toContain('delete it and export again');
+    expect((await interrupted.ended).stderr).toContain(`delete ${file}, if it was begun, and export again`);
     rmSync(file);
     expect(await succeed(cluster, `mendlog ${args.join(' ')}`)).toContain('30000 records');
   },

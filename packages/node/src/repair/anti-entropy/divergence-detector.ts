@@ -145,7 +145,7 @@ export class DivergenceDetector {
     }
   }
 
-  /** Finds the partitions that differ from a peer's, unless that is under way. The next round retries after a failure. */
+  /** Finds the partitions that differ from a peer's, unless that is in progress. The next round retries after a failure. */
   async #sketch(nodeId: string): Promise<void> {
     if (this.#sketching.has(nodeId)) return;
     this.#sketching.add(nodeId);

@@ -17,7 +17,7 @@ import { MendlogError } from '@mendlog/core';
 import { TURN_MAX } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeConnection } from '../connections/pick-and-pool-nodes.ts';
-import type { Line, Place, SentTo, Stored, WriteRun } from './write-run.ts';
+import type { KeyedCall, Line, Place, SentTo, Stored, WriteRun } from './write-run.ts';
 
 const NONE = Number.POSITIVE_INFINITY;
 
@@ -82,8 +82,8 @@ export class AppendOrder {
       turn: 0,
       follows: 0,
       stored: undefined,
-      isSecondCall: key !== undefined && line.byKey?.has(key) === true,
     };
+    run.isSecondCall = key !== undefined && line.byKey?.has(key) === true;
     if (key !== undefined) line.byKey = (line.byKey ?? new Map()).set(key, run.place);
     if (previous === undefined) line.first = run.place;
     else previous.next = run.place;
@@ -166,11 +166,8 @@ export class AppendOrder {
     const overtaken: WriteRun[] = [];
     for (let place = line.first; place?.stored !== undefined; place = place.next) {
       const { run, stored } = place;
-      // The record that an earlier call has stored under the same idempotency key has its own place in the order.
-      const mayBeOwn = run.send.unknown !== undefined && stored.counter > run.seenAtCall;
-      const isEarlierCall = stored.isRepeat && run.atomic && (place.isSecondCall || !mayBeOwn);
       // @mutation append-order-not-checked
-      if (stored.counter <= line.floor && !isEarlierCall) {
+      if (stored.counter <= line.floor && !(run.atomic && isOfEarlierCall(stored, run))) {
         place.stored = undefined;
         overtaken.push(run);
         continue;
@@ -218,6 +215,17 @@ export class AppendOrder {
     this.#due.clear();
     return released;
   }
+}
+
+/**
+ * Whether an append with an idempotency key has got the record of an earlier call, which has its own place in the order.
+ * A repeat may instead be the append's own record, from a send whose outcome was unknown.
+ */
+export function isOfEarlierCall(
+  { counter, isRepeat }: Pick<Stored, 'counter' | 'isRepeat'>,
+  { send, seenBefore = 0, isSecondCall = false }: KeyedCall,
+): boolean {
+  return isRepeat === true && (isSecondCall || send.unknown === undefined || counter <= seenBefore);
 }
 
 export function outOfOrder(): MendlogError {

@@ -13,13 +13,13 @@ import { errorOfCall, formatVersion, LIMITS, MendlogError, toMendlogError } from
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, type RetryPolicy } from '@mendlog/core/quorum';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { outOfOrder } from './append-order.ts';
+import { isOfEarlierCall, outOfOrder } from './append-order.ts';
 import { type KeyedAppend, KeyedRequests, type Written } from './keyed-requests.ts';
 import { type AppendRetries, retryPolicyOf } from './retry-limits-and-backoff.ts';
 import type { SeenCounters } from './seen-counters.ts';
 import { withRepeat } from './settled-writes.ts';
 import type { WriteBatcher } from './write-batcher.ts';
-import { isSameLevel, type WriteResult } from './write-run.ts';
+import { isSameLevel, type KeyedCall, type WriteResult } from './write-run.ts';
 
 /** Another write, which waits behind keyed appends. */
 export interface HeldWrite<Result> {
@@ -37,15 +37,10 @@ interface Waiting {
   reject(error: unknown): void;
 }
 
-interface Keyed extends Waiting {
+interface Keyed extends Waiting, KeyedCall {
   readonly append: KeyedAppend;
   /** Shared by the appends of an `appendAll()`. While it is set, a failure ends the others too. */
   readonly batch?: { mayConflict: boolean } | undefined;
-  send: typeof FIRST_SEND;
-  /** The partition's highest known counter at the first send. A record at or below it is that of an earlier call. */
-  seenAtSend?: number;
-  /** Whether it has been sent behind another call with the same key, whose record it then gets. */
-  isSecondCall?: boolean;
 }
 
 type Entry = Keyed | (Waiting & { readonly held: HeldWrite<unknown> });
@@ -204,7 +199,7 @@ export class KeyedAppends {
   async #send(line: Line, run: Keyed[]): Promise<void> {
     const keys = new Set<string>();
     for (const entry of run) {
-      entry.seenAtSend ??= this.#seen.of(line.partition);
+      entry.seenBefore ??= this.#seen.of(line.partition);
       entry.isSecondCall ||= keys.has(entry.append.key);
       keys.add(entry.append.key);
     }
@@ -227,12 +222,10 @@ export class KeyedAppends {
 
   #stored(line: Line, entry: Keyed, written: Written): void {
     const { firstCounter: id, origin, acks, isRepeat, isSameBatch } = written;
-    const { batch, send, seenAtSend = 0, isSecondCall } = this.#ended(entry);
+    const { batch } = this.#ended(entry);
     this.#seen.note(line.partition, id);
     if (batch !== undefined && (!isRepeat || isSameBatch)) batch.mayConflict = false;
-    // The record of an earlier call has its own place in the order.
-    const mayBeOwn = !isRepeat || (send.unknown !== undefined && id > seenAtSend && !isSecondCall);
-    if (mayBeOwn && id <= line.floor) entry.reject(outOfOrder());
+    if (id <= line.floor && !isOfEarlierCall({ counter: id, isRepeat }, entry)) entry.reject(outOfOrder());
     else entry.resolve(withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, written));
     line.floor = Math.max(line.floor, id);
   }

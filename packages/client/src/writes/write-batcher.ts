@@ -156,7 +156,7 @@ export class WriteBatcher {
     const result = fill(run);
     if (run.hasPutKeys) this.#order.track(run);
     else if (isOrdered(run.atomic)) this.#appends.add(run);
-    if (run.atomic !== undefined) run.seenAtCall = this.#seen.of(partition);
+    if (run.atomic !== undefined) run.seenBefore = this.#seen.of(partition);
     // Another process may have sent these appends. If that has stored them, the first retry keeps their records.
     if (how.isRetry) {
       [run.send, run.needsLookup] = [{ ...FIRST_SEND, attempt: 1, retryAttempt: 1 }, true];

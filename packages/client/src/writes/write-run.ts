@@ -70,6 +70,15 @@ export function isOrdered(atomic: Atomic | undefined): boolean {
   return atomic === undefined || (atomic.idempotencyKey !== undefined && atomic.ifHead === undefined);
 }
 
+/** What a client knows of an append with an idempotency key. */
+export interface KeyedCall {
+  send: typeof FIRST_SEND;
+  /** The partition's highest known counter before the first send. */
+  seenBefore?: number;
+  /** Whether it follows another call with the same key that had no outcome yet. */
+  isSecondCall?: boolean;
+}
+
 /** The place of a run of appends in its partition's line (append-order.ts). */
 export interface Place {
   readonly run: WriteRun;
@@ -83,8 +92,6 @@ export interface Place {
   follows: number;
   /** Its result, while an earlier run has none. */
   stored: Stored | undefined;
-  /** Whether it was called while a run with the same idempotency key had no outcome. */
-  readonly isSecondCall: boolean;
 }
 
 export interface SentTo {
@@ -117,7 +124,7 @@ const RUN_BYTES_MAX = 64 * 1024;
 const RUN_RECORDS_MAX = 256;
 const NO_NODES: readonly NodeConnection[] = [];
 
-export class WriteRun implements DraftRun, ReroutedWrite {
+export class WriteRun implements DraftRun, ReroutedWrite, KeyedCall {
   /** Numbers the runs in the order of their first calls. */
   readonly sequence: number;
   readonly partition: string;
@@ -138,8 +145,8 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   onSettled: ((run: WriteRun) => void) | undefined;
   /** Set if the run is one write, which its caller retries unless it has a `place`. */
   atomic: Atomic | undefined;
-  /** For appends with an idempotency key, the partition's highest known counter when they were called. */
-  seenAtCall = 0;
+  seenBefore = 0;
+  isSecondCall = false;
   /** Set for a run of appends, which the batcher retries and keeps in order. */
   place: Place | undefined;
   send = FIRST_SEND;

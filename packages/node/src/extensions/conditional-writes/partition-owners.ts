@@ -2,8 +2,8 @@
 import { LIMITS, MendlogError, toMendlogError, tooMany } from '@mendlog/core';
 import type { SerialOutcome, SerialRequest } from '@mendlog/core/extensions';
 import { type Caller, CounterAdvanceLimit, refusedWrite } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
+import { SharedRounds } from '../../common/shared-rounds.ts';
 import type { OwnerPorts } from './owner-ports.ts';
 import { closing, type HeadPurpose, type OwnerTask, PartitionOwner } from './partition-owner.ts';
 
@@ -27,7 +27,7 @@ export class PartitionOwners {
   readonly #owners = new Map<string, PartitionOwner>();
   readonly #closing = new Set<Promise<void>>();
   readonly #jumps = new CounterAdvanceLimit();
-  readonly #rounds: BatchRounds;
+  readonly #rounds: SharedRounds;
   #requests = 0;
   #bytes = 0;
   #isClosed = false;
@@ -35,7 +35,7 @@ export class PartitionOwners {
   constructor(ports: OwnerPorts, limits: OwnerLimits = OWNER_LIMITS) {
     this.#ports = ports;
     this.#limits = limits;
-    this.#rounds = new BatchRounds(ports.runtime);
+    this.#rounds = new SharedRounds(ports.runtime, { waitMsMax: 25, gather: async () => {} });
   }
 
   /** Runs a validated write, and resolves to its outcome. Never rejects. */
@@ -86,7 +86,7 @@ export class PartitionOwners {
     if (owner !== undefined) return owner;
     if (this.#owners.size >= ownersMax) this.#forgetOneIdle();
     owner = new PartitionOwner(this.#ports, partition, {
-      inRound: (batch) => this.#rounds.run(batch),
+      inRound: (batch) => this.#rounds.join('write', batch),
       spendJump: (jump) => this.#jumps.spend(partition, jump, this.#ports.runtime.now()),
       forget: () => this.#forget(partition),
     });
@@ -111,50 +111,5 @@ export class PartitionOwners {
     const closed: Promise<void> = owner.close().finally(() => this.#closing.delete(closed));
     this.#closing.add(closed);
     tasksOf(this.#ports.runtime).watch('serial-writes', closed);
-  }
-}
-
-const SLOW_MS = 25;
-
-/**
- * Starts the batches of a node's owners together, in rounds. The owners then take each step at the same time, and share
- * its call and its flush. Without rounds they drift apart, and each pays for its own.
- *
- * A round starts when the one before it has ended or is slow, so a stalled partition delays the others only briefly.
- */
-class BatchRounds {
-  readonly #runtime: Pick<Runtime, 'setTimeout' | 'clearTimeout' | 'queueMicrotask'>;
-  /** The batches of the next round. */
-  #waiting: (() => Promise<unknown>)[] = [];
-  #isInRound = false;
-
-  constructor(runtime: Pick<Runtime, 'setTimeout' | 'clearTimeout' | 'queueMicrotask'>) {
-    this.#runtime = runtime;
-  }
-
-  /** Runs a batch in the next round. */
-  run(batch: () => Promise<void>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push(() => batch().then(resolve, reject));
-      if (this.#isInRound) return;
-      this.#isInRound = true;
-      this.#runtime.queueMicrotask(() => this.#next());
-    });
-  }
-
-  #next(): void {
-    const batches = this.#waiting;
-    this.#waiting = [];
-    this.#isInRound = batches.length > 0;
-    if (!this.#isInRound) return;
-    let isOver = false;
-    const end = (): void => {
-      if (isOver) return;
-      isOver = true;
-      this.#runtime.clearTimeout(timer);
-      this.#next();
-    };
-    const timer = this.#runtime.setTimeout(end, SLOW_MS);
-    void Promise.all(batches.map((batch) => batch())).then(end);
   }
 }

@@ -36,6 +36,7 @@ import {
 import { mayHaveStored, requestAbandoned } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { tasksOf } from '@mendlog/transport/tasks';
+import type { SharedRounds } from '../../common/shared-rounds.ts';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
 import { type Ballot, isReplaced, KeyRegister } from '../../quorum/compare-and-set-register.ts';
@@ -43,7 +44,6 @@ import type { GroupWriter } from '../../quorum/group-writer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import type { RegisterNames } from './key-names.ts';
 import type { KeyRegisters } from './register-store.ts';
-import type { SharedRounds } from './shared-rounds.ts';
 
 interface FirstUsesParts extends Uses<'runtime'> {
   readonly writer: Pick<GroupWriter, 'write'>;

@@ -6,13 +6,13 @@
 import { cursorPages, type Draft, draftBytes, draftOf, LIMITS, MendlogError, putKey } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
+import type { SharedRounds } from '../../common/shared-rounds.ts';
 import type { WrittenGroup } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { RegisterStore } from '../../quorum/compare-and-set-register.ts';
 import type { GroupWriter } from '../../quorum/group-writer.ts';
 import { coalescingRequests } from '../../quorum/request-coalescer.ts';
 import type { Uses } from '../../replica/extension-host.ts';
-import type { SharedRounds } from './shared-rounds.ts';
 
 interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'keyReads' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'write'>;

@@ -2,6 +2,7 @@
 
 import { isSerialPartition } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
+import { SharedRounds } from '../../common/shared-rounds.ts';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.ts';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.ts';
@@ -15,7 +16,6 @@ import type { idempotencyCalls } from './peer-calls.ts';
 import { RecordedDrops } from './recorded-drops.ts';
 import { registerStores } from './register-store.ts';
 import { routeKeyedAppend } from './route-keyed-append.ts';
-import { SharedRounds } from './shared-rounds.ts';
 
 /** Executes an append in place of this extension, or returns undefined to leave it to this one. */
 type Diversion = (append: KeyedAppend, caller: RequestCaller) => Promise<KeyedResult> | undefined;
@@ -32,7 +32,7 @@ export interface Idempotency {
 export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idempotency {
   const { runtime, records } = host;
   const writer = new GroupWriter(runtime, records);
-  const rounds = new SharedRounds(runtime);
+  const rounds = new SharedRounds(runtime, { waitMsMax: 50, gather: () => runtime.nextIteration() });
   const registersIn = registerStores({ ...host, writer, rounds });
   const registers = registersIn(IDEMPOTENCY_PARTITION);
   const drops = new RecordedDrops({ ...host, writer, registers });

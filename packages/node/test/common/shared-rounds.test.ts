@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { SharedRounds } from '../../../src/extensions/idempotency/shared-rounds.ts';
+import { SharedRounds } from '../../src/common/shared-rounds.ts';
 
 async function iterations(): Promise<void> {
   for (let i = 0; i < 4; i++) await systemRuntime.nextIteration();
@@ -9,7 +9,7 @@ async function iterations(): Promise<void> {
 test('shared rounds: steps wait for the round in flight, alternate by kind, and pass one that has stalled', async () => {
   const timers: (() => void)[] = [];
   const runtime = { ...systemRuntime, setTimeout: (end: () => void) => timers.push(end), clearTimeout() {} };
-  const rounds = new SharedRounds(runtime as never);
+  const rounds = new SharedRounds(runtime as never, { waitMsMax: 50, gather: systemRuntime.nextIteration });
   const started: string[] = [];
   const join = (kind: 'read' | 'write', name: string) => {
     const step = Promise.withResolvers<void>();

@@ -9,7 +9,10 @@ import { byteCount, integerFrom, pastTimeMs } from './value-parsers.ts';
 export function addStatusAndRepairCommands(program: MendlogCommand): void {
   clusterCommand(program, 'status')
     .description('show the health of the cluster and its nodes')
-    .option('--disk', 'show only the free space of each node and the size of each partition')
+    .option(
+      '--disk',
+      'show only the free space of each node and the largest partitions, or all in a pipe or with --json',
+    )
     .examples('mendlog status', 'mendlog status --cluster http://127.0.0.1:8080 --json')
     .action(clusterAction(async () => (await import('../operating/status.ts')).runStatus));
 

@@ -13,13 +13,12 @@ import { warnOfLosses } from './losses.ts';
 import { warnIfPaused } from './paused-repair.ts';
 
 type NodeHealth = Health['nodes'][number];
+type StatusOptions = ClusterOptions & { readonly disk?: boolean };
 
-const PARTITIONS_SHOWN = 10;
+/** The number of partitions that a terminal shows. Scripts get all of them. */
+const LARGEST_SHOWN = { status: 10, disk: 50 };
 
-export async function runStatus(
-  options: ClusterOptions & { readonly disk?: boolean },
-  signal: AbortSignal,
-): Promise<number> {
+export async function runStatus(options: StatusOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);
   const { health, url } = cluster;
   if (options.disk) await printDisks(url, options, signal);
@@ -50,7 +49,7 @@ export async function runStatus(
       say(`${health.status}; to list the nodes, use HTTPS or run this command on a node`);
     else if (process.stdout.isTTY) {
       process.stdout.write('\n');
-      await printDisks(url, { partitionsMax: PARTITIONS_SHOWN }, signal).catch((thrown: unknown) =>
+      await printDisks(url, options, signal).catch((thrown: unknown) =>
         say(`the disk usage is unknown: ${messageOf(thrown)}`),
       );
     }
@@ -153,14 +152,7 @@ const PARTITION_COLUMNS: Columns<Disks['partitions'][number]> = {
 };
 
 /** The disk part of `mendlog status`: the free space of each node, and the size of each partition. */
-async function printDisks(
-  url: string,
-  {
-    partitionsMax = Number.POSITIVE_INFINITY,
-    ...options
-  }: ClusterOptions & { readonly partitionsMax?: number },
-  signal: AbortSignal,
-): Promise<void> {
+async function printDisks(url: string, options: StatusOptions, signal: AbortSignal): Promise<void> {
   const pageAfter = (cursor = '') =>
     restCall<Disks>(`${url}/api/disks?limit=1000&cursor=${cursor}`, { signal });
   const pages = await Array.fromAsync(cursorPages(pageAfter));
@@ -168,7 +160,10 @@ async function printDisks(
   const partitions = pages.flatMap((page) => page.partitions).sort((a, b) => b.storedBytes - a.storedBytes);
   if (partitions.length === 0) return;
   if (options.json !== true) process.stdout.write('\n');
-  printRows(partitions.slice(0, partitionsMax), PARTITION_COLUMNS, options);
-  if (partitions.length > partitionsMax)
-    process.stdout.write(`and ${partitions.length - partitionsMax} more: see mendlog status --disk\n`);
+  const isCut = process.stdout.isTTY && options.json !== true;
+  const rest = isCut ? partitions.splice(LARGEST_SHOWN[options.disk ? 'disk' : 'status']) : [];
+  printRows(partitions, PARTITION_COLUMNS, options);
+  const size = sizeCell(rest.reduce((sum, { storedBytes }) => sum + storedBytes, 0));
+  const others = counted(rest.length, 'other partition');
+  if (rest.length > 0) process.stdout.write(`and ${size} in ${others}: see mendlog status --disk | less\n`);
 }

@@ -1,11 +1,13 @@
 // What keeps many partitions cheap: unloading, and the indexes of names and sizes.
 import { appendKey, putKey } from '@mendlog/core';
-import { frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { Largest } from '../../src/engine/indexes/largest-partitions.ts';
 import type { Partition } from '../../src/engine/indexes/partition.ts';
+import type { StoreState } from '../../src/engine/indexes/store-state.ts';
+import { TABLE_NAMES } from '../../src/engine/tables/schema.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 
@@ -96,6 +98,35 @@ test('packing: a dropped partition keeps only its row, which still rejects its r
   expect(get(opened, 'b')).toEqual([third]);
   await opened.reopen();
   expect([get(opened, 'b'), opened.store.trimmedTo('b')]).toEqual([[third], 2]);
+});
+
+test('packing: each dropped name leaves three rows of under 220 bytes in all, and no object', async () => {
+  await using opened = new TestStore({ compresses: false });
+  const { store } = opened;
+  const names = counters(1, 500).map((i) => `short-lived-${i}`);
+  const append = { id: new Uint8Array(16).fill(7), attempt: 0 };
+  const frames = [frameOf(1, 'put', { key: 'k' }), frameOf(2, 'appended', { append })];
+  const state: StoreState = Reflect.get(store, 'state');
+  const saved = async (): Promise<number[]> => {
+    await store.checkpoint();
+    const rowsOf = (table: string) => state.tables.database.rows(table);
+    return TABLE_NAMES.flatMap((table) =>
+      Array.from(rowsOf(table), ({ key, value }) => key.length + value.length),
+    );
+  };
+  await store.trim('first', 1);
+  const before = await saved();
+  await store.apply(
+    names.map((name) => groupOf(name, frames)),
+    [],
+  );
+  await saved();
+  await Promise.all(names.map((name) => store.trim(name, 2)));
+  await store.cleaned();
+  const after = await saved();
+  expect(after.length - before.length).toBe(3 * names.length);
+  expect(after.reduce((sum, bytes) => sum + bytes) / names.length).toBeLessThan(220);
+  expect([state.partitionsById.size, state.storage.segments.liveBytes]).toEqual([0, 0]);
 });
 
 test('scrub: finds nothing wrong with a partition that is dropped, packed and written again meanwhile', async () => {

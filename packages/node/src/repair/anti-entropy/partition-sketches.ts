@@ -23,6 +23,7 @@ import {
 import { EMPTY_REPLICA, SketchDecoder } from '@mendlog/core/repair';
 import { fingerprintOf } from '@mendlog/storage/formats';
 import { asBuffer } from '@mendlog/transport/as-buffer';
+import { HashColumn } from '../../common/hash-column.ts';
 import { PARTITION_SYMBOLS_MAX } from '../../protocol/peer-calls/repair-calls.ts';
 
 /** The scope of the sketch of trim watermarks. Any other scope is a peer's ID. */
@@ -36,25 +37,25 @@ interface PlacedPartition {
   readonly peers: readonly string[];
 }
 
-interface Entry {
-  readonly partition: string;
-  readonly peers: readonly string[];
-  readonly fingerprint: number;
-  readonly summaryHash: bigint;
-  /** Undefined if nothing was trimmed. */
-  readonly trimHash: bigint | undefined;
-}
+type Item = readonly [id: number, hash: number];
 
-type Item = readonly [id: number, hash: bigint];
+const NO_TRIM = -1;
 
 export class PartitionSketches {
   readonly #kernel: DigestKernel;
   readonly #key: Uint8Array;
-  /** By ID. An empty partition without watermarks has none, as if it were absent. */
-  readonly #entries = new Map<number, Entry>();
+  /**
+   * The entries, as columns: a dropped partition keeps its entry, and an object for each would take four times the
+   * memory. An empty partition without watermarks has none, as if it were absent.
+   */
+  readonly #ids = new HashColumn();
+  readonly #fingerprints = new HashColumn();
+  readonly #names: string[] = [];
+  readonly #peers: (readonly string[])[] = [];
+  readonly #summaryHashes: number[] = [];
+  readonly #trimHashes: number[] = [];
+  readonly #freeRows: number[] = [];
   readonly #cells = new Map<string, Uint8Array>();
-  /** The number of entries with each fingerprint. */
-  readonly #fingerprints = new Map<number, number>();
   #hasCollision = false;
 
   constructor(kernel: DigestKernel, key: Uint8Array) {
@@ -68,11 +69,12 @@ export class PartitionSketches {
   }
 
   hasFingerprint(fingerprint: number): boolean {
-    return this.#fingerprints.has(fingerprint);
+    return this.#fingerprints.find(fingerprint) !== undefined;
   }
 
   nameOf(id: number): string | undefined {
-    return this.#entries.get(id)?.partition;
+    const row = this.#ids.find(id);
+    return row === undefined ? undefined : this.#names[row];
   }
 
   /** Replaces the items of distinct partitions. */
@@ -80,24 +82,27 @@ export class PartitionSketches {
     const hashes = this.#hashes(changed.flatMap(textsOf));
     const [removed, added] = [new Map<string, Item[]>(), new Map<string, Item[]>()];
     for (const [i, { partition, summary, peers }] of changed.entries()) {
-      const hashAt = (text: number): bigint => hashes.readBigUInt64LE((3 * i + text) * TAG_BYTES);
-      const id = Number(BigInt.asUintN(53, hashAt(0)));
-      const before = this.#entries.get(id);
-      this.#hasCollision ||= before !== undefined && before.partition !== partition;
-      if (before !== undefined) this.#count(id, before, removed, -1);
-      this.#entries.delete(id);
+      const hashAt = (text: number): number =>
+        Number(BigInt.asUintN(53, hashes.readBigUInt64LE((3 * i + text) * TAG_BYTES)));
+      const id = hashAt(0);
+      const before = this.#ids.find(id);
+      if (before !== undefined) {
+        this.#hasCollision ||= this.#names[before] !== partition;
+        this.#collect(id, before, removed);
+        this.#ids.delete(before);
+        this.#fingerprints.delete(before);
+        this.#freeRows.push(before);
+      }
       if (summary === undefined || rowCount(summary.root) + summary.trimmedTo + summary.purgedTo === 0)
         continue;
-      const trimHash = summary.trimmedTo + summary.retried.length > 0 ? hashAt(1) : undefined;
-      const entry = {
-        partition,
-        peers,
-        fingerprint: fingerprintOf(summary),
-        summaryHash: hashAt(2),
-        trimHash,
-      };
-      this.#entries.set(id, entry);
-      this.#count(id, entry, added, 1);
+      const row = this.#freeRows.pop() ?? this.#names.length;
+      this.#ids.add(row, id);
+      this.#fingerprints.add(row, fingerprintOf(summary));
+      this.#names[row] = partition;
+      this.#peers[row] = peers;
+      this.#summaryHashes[row] = hashAt(2);
+      this.#trimHashes[row] = summary.trimmedTo + summary.retried.length > 0 ? hashAt(1) : NO_TRIM;
+      this.#collect(id, row, added);
     }
     for (const [scope, items] of added) this.#add(scope, items, 1);
     for (const [scope, items] of removed) this.#add(scope, items, -1);
@@ -126,13 +131,11 @@ export class PartitionSketches {
     return this.#cells.get(scope)?.subarray(0, count * CELL_BYTES) ?? new Uint8Array(count * CELL_BYTES);
   }
 
-  /** Counts an entry's fingerprint in or out, and collects its items by scope. */
-  #count(id: number, entry: Entry, items: Map<string, Item[]>, sign: 1 | -1): void {
-    const count = (this.#fingerprints.get(entry.fingerprint) ?? 0) + sign;
-    if (count === 0) this.#fingerprints.delete(entry.fingerprint);
-    else this.#fingerprints.set(entry.fingerprint, count);
-    for (const peer of entry.peers) items.getOrInsert(peer, []).push([id, entry.summaryHash]);
-    if (entry.trimHash !== undefined) items.getOrInsert(TRIMS, []).push([id, entry.trimHash]);
+  /** Collects an entry's items by scope. */
+  #collect(id: number, row: number, items: Map<string, Item[]>): void {
+    const [summaryHash, trimHash] = [this.#summaryHashes[row] as number, this.#trimHashes[row] as number];
+    for (const peer of this.#peers[row] ?? []) items.getOrInsert(peer, []).push([id, summaryHash]);
+    if (trimHash !== NO_TRIM) items.getOrInsert(TRIMS, []).push([id, trimHash]);
   }
 
   #add(scope: string, items: readonly Item[], sign: 1 | -1): void {
@@ -142,7 +145,7 @@ export class PartitionSketches {
     );
     const ids = Float64Array.from(items, ([id]) => id);
     const tags = Buffer.alloc(items.length * TAG_BYTES);
-    for (const [i, [, hash]] of items.entries()) tags.writeBigUInt64LE(hash, i * TAG_BYTES);
+    for (const [i, [, hash]] of items.entries()) tags.writeBigUInt64LE(BigInt(hash), i * TAG_BYTES);
     this.#kernel.addToSketch(cells, 0, ids, tags, sign);
     // The first symbol holds every item.
     if (cells.subarray(0, CELL_BYTES).every((byte) => byte === 0)) this.#cells.delete(scope);

@@ -1,8 +1,6 @@
 /** Helpers for abort signals. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Runtime } from './runtime.ts';
-import { tasksOf } from './tasks/index.ts';
 
 /**
  * Throws BAD_REQUEST if the value is neither undefined nor an AbortSignal. Avoids `instanceof`, which would reject a
@@ -61,29 +59,7 @@ export class LinkedAbort extends AbortController implements Disposable {
 
 /** The reason of an abort because a node no longer answers pings. The call's error then names this cause. */
 export class NodeSilence extends DOMException {
-  constructor(node = 'the node') {
+  constructor(node: string) {
     super(`${node} stopped responding`, 'AbortError');
-  }
-}
-
-const SILENCE_CHECK_MS = 250;
-
-/**
- * Runs a call and aborts it if its node stops answering pings, however long the call's timeout is. A node that is
- * merely slow still answers pings, so its call continues.
- */
-export async function untilSilent<Result>(
-  runtime: Runtime,
-  isResponsive: () => boolean,
-  call: (signal: AbortSignal) => Promise<Result>,
-): Promise<Result> {
-  const silent = new AbortController();
-  const check = tasksOf(runtime)
-    .every('call-silence-check', SILENCE_CHECK_MS, () => isResponsive() || silent.abort(new NodeSilence()))
-    .withoutBackoff();
-  try {
-    return await call(silent.signal);
-  } finally {
-    check.stop();
   }
 }

@@ -5,7 +5,7 @@ import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { untilSilent } from '../src/abort-signals.ts';
+import { NodeSilence } from '../src/abort-signals.ts';
 import { Deadlines, type Due } from '../src/deadlines.ts';
 import { decodeResponse, encodeRequest } from '../src/messages.ts';
 import { systemRuntime } from '../src/system-runtime.ts';
@@ -131,11 +131,9 @@ describe('deadlines: at the server', () => {
   test('deadlines: a call that is aborted because its node is silent does not blame the caller', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
-    const waiting = untilSilent(
-      systemRuntime,
-      () => false,
-      (signal) => call.wait.query(undefined, { signal }),
-    );
+    const silence = new AbortController();
+    const waiting = call.wait.query(undefined, { signal: silence.signal });
+    silence.abort(new NodeSilence('the node'));
     await expect(waiting).rejects.toMatchObject(
       failsWith({ code: 'CONNECTION_LOST', message: 'the node stopped responding during wait' }),
     );

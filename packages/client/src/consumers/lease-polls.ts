@@ -5,9 +5,10 @@
 import { LIMITS } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
-import { untilAborted, untilSilent } from '@mendlog/transport/abort-signals';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 import { perPool } from '../connections/per-pool.ts';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { untilSilent } from '../connections/until-silent.ts';
 
 type Send<Result> = (
   calls: NodeCalls['consuming'],
@@ -35,18 +36,12 @@ export function callLeases<Result>(
   send: Send<Result>,
   signal?: AbortSignal,
 ): Promise<Result> {
-  const sendTo = (connection: NodeConnection): Promise<Result> =>
-    untilSilent(
-      pool.runtime,
-      () => connection.isResponsive,
-      (silent) => {
-        const how = {
-          timeoutMs: CALL_TIMEOUT_MS,
-          signal: signal ? AbortSignal.any([silent, signal]) : silent,
-        };
-        return send(connection.call.consuming, how);
-      },
+  const sendTo = (connection: NodeConnection): Promise<Result> => {
+    const hasOther = () => pool.pickOther(CONSUMERS_PARTITION, [connection]) !== undefined;
+    return untilSilent(pool, connection, { signal, hasOther }, (signal) =>
+      send(connection.call.consuming, { timeoutMs: CALL_TIMEOUT_MS, signal }),
     );
+  };
   return untilAborted(signal, () => pool.read(CONSUMERS_PARTITION, sendTo, signal));
 }
 

@@ -9,11 +9,12 @@ import {
   type QueryResult,
   SEARCH_TIMEOUT_MS,
 } from '@mendlog/query';
-import { LinkedAbort, NodeSilence, untilAborted } from '@mendlog/transport/abort-signals';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
 import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.ts';
 import type { Codec } from '../codec.ts';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { untilSilent } from '../connections/until-silent.ts';
 import { abortableIterator } from './abortable-iterator.ts';
 import type { ReadRecord } from './record-decoder.ts';
 
@@ -71,8 +72,6 @@ const QUERY_OPTION_NAMES = namesOf<QueryOptions>({
   cursor: true,
   timeZone: true,
 });
-/** How often a call checks that its node still responds to pings. */
-const CHECK_MS = 500;
 /** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
 const CONNECT_MS = 1000;
 
@@ -148,17 +147,14 @@ export class Searches {
     const pool = this.#pool;
     // Route every page by the same name, and so to the same node, which remembers what the search can skip.
     const name = pattern.replace('*', '');
-    const sendTo = async (connection: NodeConnection): Promise<Result> => {
+    const tried: NodeConnection[] = [];
+    const sendTo = (connection: NodeConnection): Promise<Result> => {
       signal?.throwIfAborted();
-      using call = new LinkedAbort(signal);
-      const timer = pool.runtime.setInterval(() => {
-        if (!connection.isResponsive) call.abort(new NodeSilence(connection.url));
-      }, CHECK_MS);
-      try {
-        return await send(connection.call.search, { signal: call.signal, timeoutMs: SEARCH_TIMEOUT_MS });
-      } finally {
-        pool.runtime.clearInterval(timer);
-      }
+      tried.push(connection);
+      const hasOther = () => !tried.includes(pool.pickOther(name, tried) ?? connection);
+      return untilSilent(pool, connection, { signal, hasOther }, (signal) =>
+        send(connection.call.search, { signal, timeoutMs: SEARCH_TIMEOUT_MS }),
+      );
     };
     return untilAborted(signal, async () => {
       await pool.ready();
@@ -170,7 +166,7 @@ export class Searches {
           ),
       );
       await this.#connected;
-      return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo).catch(
+      return await onAnyNode(pool.peek(name), () => pool.pickOther(name, tried), sendTo).catch(
         pool.rejectLater,
       );
     });

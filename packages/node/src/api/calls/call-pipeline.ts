@@ -279,16 +279,15 @@ export interface AppRouterError extends TRPCDefaultErrorShape {
   data: TRPCDefaultErrorShape['data'] & { mendlog: ErrorShape };
 }
 
+/** The pings of an event stream keep proxies from closing an idle one, and let its client notice a dead one. */
+export function streamOptionsOf({ pingMs = 0 }: CallContext) {
+  const intervalMs = Math.max(5000, pingMs);
+  return { ping: { enabled: true, intervalMs }, client: { reconnectAfterInactivityMs: intervalMs + 10_000 } };
+}
+
 export const t = initTRPC.context<CallContext>().create({
   isDev: false,
-  // Keeps proxies from closing an idle subscription, and lets its client notice a dead one.
-  sse({ ctx: { pingMs = 0 } }) {
-    const intervalMs = Math.max(5000, pingMs);
-    return {
-      ping: { enabled: true, intervalMs },
-      client: { reconnectAfterInactivityMs: intervalMs + 10_000 },
-    };
-  },
+  sse: ({ ctx }) => streamOptionsOf(ctx),
   errorFormatter: ({ shape, error }): AppRouterError => ({
     ...shape,
     data: { ...shape.data, mendlog: errorShapeOf(error) },

@@ -47,7 +47,7 @@ import type { Drainable } from './drain-and-shut-down.ts';
 import type { RouteTable } from './find-route.ts';
 import { JsonSockets } from './json-sockets.ts';
 import { isAnonymousHealthCheck, type Readiness, serveProbe } from './livez-readyz.ts';
-import type { Intake } from './log-body.ts';
+import type { Exchange, Intake } from './log-body.ts';
 import { endWith, refuseSocket } from './malformed-request.ts';
 import { OpenResponses } from './open-responses.ts';
 import { type BodyLimits, collect, withJsonAccount } from './request-body.ts';
@@ -55,6 +55,8 @@ import { eventStreamSink, HttpResponseAccounts, socketSink } from './response-si
 import { serveRest } from './rest.ts';
 import { refuse } from './rest-responses.ts';
 import type { SpreadPeers } from './spread-viewers.ts';
+import { EVENT_STREAM_HEADERS, serveEvents } from './trpc-events.ts';
+import type { TrpcRequest } from './trpc-request.ts';
 import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.ts';
 import { spacedPingMs, type ViewerConnections } from './viewer-connections.ts';
 
@@ -169,6 +171,11 @@ export function createRequestRouter(
     const context = contextOf(request, { abandonment, responses, paced });
     return lateRequests.has(request) ? { ...context, refusal: drainingError() } : context;
   };
+  const asViewer = (context: CallContext, response: ServerResponse): CallContext => ({
+    ...context,
+    refusal: context.refusal ?? viewers.admit(response),
+    pingMs: spacedPingMs(viewers.usage.used),
+  });
   const trpcHttp = createHTTPHandler({
     router: api.router,
     basePath: TRPC_PATH,
@@ -183,19 +190,25 @@ export function createRequestRouter(
           : { responses: accounts.sinkOf(res, TRPC_RESPONSE_COPIES) };
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
-      if (info.type !== 'subscription') return trpcContext(context, req, info.calls.length);
-      const [refusal, pingMs] = [context.refusal ?? viewers.admit(res), spacedPingMs(viewers.usage.used)];
-      return trpcContext({ ...context, refusal, pingMs }, req, info.calls.length);
+      return trpcContext(
+        info.type === 'subscription' ? asViewer(context, res) : context,
+        req,
+        info.calls.length,
+      );
     },
     responseMeta: ({ errors, info }) => ({
       headers: {
         vary: 'origin',
-        // The adapter would let a cache store an event stream.
-        ...(info?.type === 'subscription' && { 'cache-control': 'no-store, no-transform' }),
+        ...(info?.type === 'subscription' && EVENT_STREAM_HEADERS),
         ...retryHeaderOf(errors),
       },
     }),
   });
+  const serveCalls = (exchange: Exchange, call: TrpcRequest): Promise<void> => {
+    if (call.procedures[0]?.declared.type !== 'subscription') return serveTrpc(exchange, call);
+    const ctx = trpcContext(asViewer(exchange.streamed('endless'), exchange.response), exchange.request, 1);
+    return serveEvents(exchange, { router: api.router, runtime, ctx, call });
+  };
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = new BinaryAdapter({
     runtime,
@@ -275,7 +288,7 @@ export function createRequestRouter(
         };
         const exchange = { request, response, intake, context, streamed };
         if (calls === undefined) tasksOf(runtime).watch('rest-requests', serveRest(api.rest, exchange));
-        else tasksOf(runtime).watch('trpc-requests', serveTrpc(exchange, calls));
+        else tasksOf(runtime).watch('trpc-requests', serveCalls(exchange, calls));
       });
     },
     upgrade(request, socket, head, login) {

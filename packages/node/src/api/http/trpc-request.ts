@@ -1,8 +1,8 @@
 /**
  * Serves the queries and mutations of tRPC's `httpLink` and `httpBatchLink` directly on node:http, with the router's own
  * procedures and error shapes. tRPC's adapter converts each request to a Fetch API request, which costs three times as
- * much as the rest of the call. The adapter serves everything else: subscriptions, streamed batches, and unusual or
- * malformed requests. trpc-request.slow.test.ts checks that the two give the same responses.
+ * much as the rest of the call. trpc-events.ts does the same for subscriptions. The adapter serves streamed batches, and
+ * unusual or malformed requests. trpc-request.slow.test.ts checks that the two give the same responses.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -26,6 +26,8 @@ export interface TrpcRequest {
   readonly isBatch: boolean;
   /** The `input` parameter of a GET. Undefined for a POST, whose input is the body. */
   readonly input: string | undefined;
+  /** Where a subscription resumes. */
+  readonly lastEventId?: string | undefined;
 }
 
 /** The inputs of a request's calls, by their index in the batch. */
@@ -46,7 +48,16 @@ export function parseTrpcRequest(known: Procedures, request: IncomingMessage): T
   if (parameters?.has('connectionParams')) return undefined;
   const isBatch = parameters?.get('batch') === '1';
   const isGet = request.method === 'GET';
-  // A GET calls only queries. A POST calls either queries or mutations.
+  const input = isGet ? (parameters?.get('input') ?? '') : undefined;
+  const single = isGet && !isBatch ? known.get(paths) : undefined;
+  if (single?.type === 'subscription')
+    return {
+      procedures: [{ path: paths, declared: single }],
+      isBatch,
+      input,
+      lastEventId: lastEventIdOf(request, parameters),
+    };
+  // Any other GET calls only queries. A POST calls either queries or mutations.
   let type: Declaration['type'] | undefined = isGet ? 'query' : undefined;
   const procedures = [];
   for (const path of isBatch ? paths.split(',') : [paths]) {
@@ -55,7 +66,19 @@ export function parseTrpcRequest(known: Procedures, request: IncomingMessage): T
     if (declared === undefined || declared.type !== type || type === 'subscription') return undefined;
     procedures.push({ path, declared });
   }
-  return { procedures, isBatch, input: isGet ? (parameters?.get('input') ?? '') : undefined };
+  return { procedures, isBatch, input };
+}
+
+function lastEventIdOf(
+  { headers }: IncomingMessage,
+  parameters: URLSearchParams | undefined,
+): string | undefined {
+  return (
+    headers['last-event-id']?.toString() ??
+    parameters?.get('lastEventId') ??
+    parameters?.get('Last-Event-Id') ??
+    undefined
+  );
 }
 
 /** Whether the method and media type are the usual ones. */
@@ -117,7 +140,10 @@ export function retryHeaderOf(errors: readonly TRPCError[]): { readonly 'retry-a
 }
 
 /** Returns the input of a call, or the `Inputs` of a batch. Throws BAD_REQUEST, with the messages of tRPC's adapter. */
-async function readInputs(request: IncomingMessage, { input, isBatch }: TrpcRequest): Promise<unknown> {
+export async function readInputs(
+  request: IncomingMessage,
+  { input, isBatch }: TrpcRequest,
+): Promise<unknown> {
   let inputs: unknown;
   try {
     const text = input ?? utf8.decode(await readJsonBytes(request));

@@ -238,3 +238,42 @@ test('tRPC requests: a slow body is awaited, and those that are cut off write no
   socket.destroy();
   expect(await site.cluster.recordsOn('n1')).toBe(1);
 });
+
+test('an event stream is the same both ways, up to its first record or error', async () => {
+  await using ways = await bothWays();
+  await ways.cluster.withClient((client) => client.partition('scores').append(1));
+  const firstEvents = async (port: number, query: string, headers = {}) => {
+    const response = await fetch(`http://127.0.0.1:${port}/trpc/records.tail${query}`, { headers });
+    let text = '';
+    for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
+      text += chunk;
+      if (text.split('\n\n\n').length > 2) break;
+    }
+    const { date, connection, 'keep-alive': _, ...compared } = Object.fromEntries(response.headers);
+    return { status: response.status, headers: compared, events: text.split('\n\n\n').slice(0, 2) };
+  };
+  const input = (more: object) =>
+    `?input=${JSON.stringify({ partitionId: 'scores', from: 'start', ...more })}`;
+  const { events } = await firstEvents(ways.direct, input({}));
+  expect(events).toEqual([
+    expect.stringMatching(/^event: connected\n/),
+    expect.stringMatching(/^data: .*\nid: /),
+  ]);
+  const id = /^id: (.*)/m.exec(events[1])[1];
+  await ways.cluster.withClient((client) => client.partition('scores').append(4));
+  // A cursor holds the time at which it was made.
+  const timeless = (answer: object) => JSON.stringify(answer).replace(/(\d\.)[\w-]{20,}/g, '$1');
+  for (const [query, headers] of [
+    [input({})],
+    [input({}), { 'last-event-id': id }],
+    [`${input({})}&lastEventId=${encodeURIComponent(id)}`],
+    [`${input({})}&Last-Event-Id=nonsense`],
+    [input({ partitionId: 7 })],
+    ['?input={'],
+    ['?input=[]&lastEventId=1'],
+    [''],
+  ])
+    expect(timeless(await firstEvents(ways.direct, query, headers)), query).toEqual(
+      timeless(await firstEvents(ways.adapter, query, headers)),
+    );
+});

@@ -1,18 +1,19 @@
 // Calls that have no timeout of their own, while every node stalls, as nodes on one disk do.
-import { createClient } from '@mendlog/client';
+import { type Client, createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
 const CALLS = {
-  query: async (client) => (await client.query('*', '* | stats count() as total')).rows,
-  search: async (client) => (await Array.fromAsync(client.search('*', 'tea'))).map(({ value }) => value),
+  query: async (client: Client) => (await client.query('*', '* | stats count() as total')).rows,
+  search: async (client: Client) =>
+    (await Array.fromAsync(client.search('*', 'tea'))).map(({ value }) => value),
 };
 
 test.concurrent.for([
   ['query', 1, [{ total: 1 }]],
   ['query', 3, [{ total: 1 }]],
   ['search', 3, ['tea']],
-])('a %s outlasts a stall of all %i nodes', async ([call, nodes, expected]) => {
+] as const)('a %s outlasts a stall of all %i nodes', async ([call, nodes, expected]) => {
   await using cluster = await startCluster({ nodes });
   await using client = createClient({ nodes: cluster.urls, timeoutMs: 60_000 });
   await client.partition('app').append('tea', { consistency: 'ALL' });

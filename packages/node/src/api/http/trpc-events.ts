@@ -4,6 +4,7 @@
  */
 
 import type { Runtime } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { type AnyTRPCRouter, callTRPCProcedure, getTRPCErrorShape, type TrackedEnvelope } from '@trpc/server';
 import { isObject } from '../../common/is-object.ts';
 import { type CallContext, streamOptionsOf, t } from '../calls/call-pipeline.ts';
@@ -37,7 +38,7 @@ export async function serveEvents(
   // A write fails only when the client has left, which aborts the subscription too.
   const send = (text: string): Promise<void> => stream.write(text).catch(() => {});
   void send(named('connected', JSON.stringify(client)));
-  const pings = runtime.setInterval(() => response.writableNeedDrain || void send(PING), ping.intervalMs);
+  const pings = tasksOf(runtime).every('event-stream-pings', ping.intervalMs, () => send(PING));
   try {
     for await (const [id, data] of (await subscribing) as AsyncIterable<TrackedEnvelope<unknown>>) {
       await send(`data: ${JSON.stringify(data)}\nid: ${id}\n\n\n`);
@@ -49,7 +50,7 @@ export async function serveEvents(
     const shape = getTRPCErrorShape({ config: t._config, error, type, path, input: undefined, ctx });
     response.end(named('serialized-error', JSON.stringify(shape)));
   } finally {
-    runtime.clearInterval(pings);
+    pings.stop();
   }
 }
 

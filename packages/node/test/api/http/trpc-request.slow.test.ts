@@ -245,7 +245,7 @@ test('an event stream is the same both ways, up to its first record or error', a
   const firstEvents = async (port: number, query: string, headers = {}) => {
     const response = await fetch(`http://127.0.0.1:${port}/trpc/records.tail${query}`, { headers });
     let text = '';
-    for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
+    for await (const chunk of (response.body as ReadableStream).pipeThrough(new TextDecoderStream())) {
       text += chunk;
       if (text.split('\n\n\n').length > 2) break;
     }
@@ -259,7 +259,7 @@ test('an event stream is the same both ways, up to its first record or error', a
     expect.stringMatching(/^event: connected\n/),
     expect.stringMatching(/^data: .*\nid: /),
   ]);
-  const id = /^id: (.*)/m.exec(events[1])[1];
+  const id = /^id: (.*)/m.exec(events[1] ?? '')?.[1] ?? '';
   await ways.cluster.withClient((client) => client.partition('scores').append(4));
   // A cursor holds the time at which it was made.
   const timeless = (answer: object) => JSON.stringify(answer).replace(/(\d\.)[\w-]{20,}/g, '$1');
@@ -272,7 +272,7 @@ test('an event stream is the same both ways, up to its first record or error', a
     ['?input={'],
     ['?input=[]&lastEventId=1'],
     [''],
-  ])
+  ] as const)
     expect(timeless(await firstEvents(ways.direct, query, headers)), query).toEqual(
       timeless(await firstEvents(ways.adapter, query, headers)),
     );

@@ -8,6 +8,7 @@ import { runMendlog } from '@mendlog/test-support/command';
 import { counters } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { SearchCoordinator } from '../../packages/node/src/extensions/search/coordination/search-coordinator.ts';
 
 const previous = await loadRelease(PREVIOUS_RELEASE);
 /** More than a page of any interface. */
@@ -143,6 +144,34 @@ test('whole reads: each is a snapshot beside transfers that never pause', async 
     await transfers;
   }
 }, 120_000);
+
+test('a query and its subqueries read one snapshot, or a trim between them ends it', async () => {
+  await using own = await BareCluster.start(1);
+  const client = own.client('n1');
+  const shop = client.partition('shop@serial');
+  let orders = 0;
+  const order = () =>
+    shop.writeAll([
+      { append: { kind: 'order', order: ++orders } },
+      { put: `payment${orders}`, value: { kind: 'payment', order: orders } },
+    ]);
+  await order();
+  const { search } = SearchCoordinator.prototype;
+  let afterSubquery: () => Promise<unknown> = order;
+  const spy = vi.spyOn(SearchCoordinator.prototype, 'search');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: SearchCoordinator, request, partitionsOf) {
+    const partitions = await search.call(this, request, partitionsOf);
+    if (request.query.startsWith('kind:payment')) await afterSubquery();
+    return partitions;
+  });
+  const unpaid = 'kind:order NOT order:in(kind:payment | fields order)';
+  expect((await client.query(shop.name, unpaid)).rows).toEqual([]);
+  expect((await client.query(shop.name, `${unpaid} | count() n`)).rows).toEqual([{ n: 0 }]);
+  expect(orders).toBe(3);
+  afterSubquery = () => shop.trim(1);
+  await expect(client.query(shop.name, unpaid)).rejects.toMatchObject({ code: 'CONFLICT' });
+});
 
 test('a snapshot outlasts its owner unless a key is written, and a trim of what it has returned ends it', async () => {
   await using own = await BareCluster.start(1);

@@ -53,7 +53,7 @@ import { FilterDispatch } from './filter-dispatch.ts';
 import { MergedReads } from './merged-reads.ts';
 import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.ts';
 import { compilerOf, detectionOn, type SearchRequest } from './search-request.ts';
-import { changedMeanwhile, type Ends, type SearchSnapshots } from './search-snapshots.ts';
+import { changedMeanwhile, type Ends, type SearchSnapshots, trimmedBetween } from './search-snapshots.ts';
 
 interface Span extends Row {
   /** The most segments that the span can have. */
@@ -124,11 +124,11 @@ export class SearchRun {
         ? run.#searchLatest(partitions)
         : run.#searchAt(partitions, snapshots));
       const after = await snapshots.ends(partitions);
-      const isTrimmed = [...after].some(([name, { trimmedTo }]) => trimmedTo !== before.get(name)?.trimmedTo);
+      const isTrimmed = trimmedBetween(before, after) !== undefined;
       // @mutation query-sees-later-writes
       if (!isTrimmed && (!isLatest || isAtHeads(after))) {
         const { collected } = fork;
-        if (collected.kind === 'hits') snapshots.returned(collected.hits);
+        snapshots.read(after, collected.kind === 'hits' ? collected.hits : []);
         collector.merge(collected);
         return existing;
       }

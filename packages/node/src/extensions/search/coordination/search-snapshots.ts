@@ -29,6 +29,8 @@ export class SearchSnapshots {
   readonly #carried: string[][] | undefined;
   #snapshots = new Map<string, Snapshot>();
   #checksum = '';
+  /** The ends at which an earlier search of this call, which is a subquery, has read the snapshots. */
+  #readAt: Ends | undefined;
 
   /** Throws BAD_REQUEST for an invalid cursor. */
   constructor(
@@ -55,8 +57,13 @@ export class SearchSnapshots {
     return ends;
   }
 
-  /** Begins snapshots at these ends, or resumes those of the cursor. Throws CONFLICT if one of those is lost. */
+  /** Begins snapshots at these ends, or resumes those of a subquery or the cursor. Throws CONFLICT if one is lost. */
   begin(ends: Ends): void {
+    if (this.#readAt !== undefined) {
+      const trimmed = trimmedBetween(this.#readAt, ends);
+      if (trimmed === undefined) return;
+      throw changedMeanwhile(`${trimmed} was trimmed or dropped`);
+    }
     this.#checksum = shortHashOf(JSON.stringify([...ends]));
     const [checksum, isListed] = this.#carried?.[0] ?? [];
     if (checksum !== undefined && !isListed && checksum !== this.#checksum)
@@ -83,8 +90,12 @@ export class SearchSnapshots {
     return this.#page({ partition, keys, snapshot: this.#snapshots.get(partition) });
   }
 
-  /** Notes what a page returns, because a trim of those records would split the writes that the next page completes. */
-  returned(hits: readonly Hit[]): void {
+  /**
+   * Notes that a search has read the snapshots, and the hits that it returns: a trim of those records would split the
+   * writes that the next page completes.
+   */
+  read(ends: Ends, hits: readonly Hit[]): void {
+    this.#readAt = ends;
     for (const { partition, version } of hits) {
       const snapshot = this.#snapshots.get(partition);
       if (snapshot !== undefined) snapshot.floor = Math.min(snapshot.floor, version.counter);
@@ -108,6 +119,11 @@ export class SearchSnapshots {
       this.#caller,
     )) as SnapshotPage;
   }
+}
+
+/** The first partition whose trim watermark has moved. */
+export function trimmedBetween(before: Ends, after: Ends): string | undefined {
+  return after.entries().find(([name, { trimmedTo }]) => trimmedTo !== before.get(name)?.trimmedTo)?.[0];
 }
 
 /** The cursor without its snapshots. */

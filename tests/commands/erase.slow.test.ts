@@ -40,7 +40,8 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
   await app.put('key', 'two');
   for (const [args, cause] of [
     ['app one', 'pass --yes'],
-    ["app 'a:in(* | fields a)' --yes", 'without pipes'],
+    ["app 'a:in(* | fields a)' --yes", 'takes no subquery'],
+    ["app 'one | limit 1' --yes", 'without pipes'],
     ["app '' --yes", 'filter is empty'],
     ['app - --yes < /dev/null', 'filter is empty'],
     ['app --yes', 'either a filter or --record'],

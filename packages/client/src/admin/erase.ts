@@ -141,11 +141,15 @@ export async function eraseVersions(
   return result;
 }
 
-/** Throws BAD_REQUEST for a filter that has pipes, or is empty and so would match every record. */
+/** Throws BAD_REQUEST for a filter that has pipes or a subquery, or is empty and so would match every record. */
 export function checkEraseFilter(text: string): void {
   const { filter, pipes } = parsePipeline(typeof text === 'string' ? text : '');
-  if (pipes.length > 0 || subqueriesIn({ filter, pipes }).length > 0)
-    throw new MendlogError('BAD_REQUEST', 'erase takes a filter without pipes');
+  if (pipes.length > 0) throw new MendlogError('BAD_REQUEST', 'erase takes a filter without pipes');
+  if (subqueriesIn({ filter, pipes }).length > 0)
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'erase takes no subquery; list its values, as in user:in(ann, bob)',
+    );
   if (matchesAll(filter))
     throw new MendlogError(
       'BAD_REQUEST',

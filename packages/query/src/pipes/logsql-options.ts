@@ -6,6 +6,7 @@
 import { ALL_RECORDS, joined, mapTerms, type Query, queryError } from '../filters/query.ts';
 import { mapFilters, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.ts';
 import type { PipeReader } from './pipe-reader.ts';
+import { subqueriesIn } from './pipeline-fields.ts';
 
 export interface LogsqlOptions {
   /** The time from which `_time:5m` counts back. With `live`, as in a tail, such a filter matches every record. */
@@ -46,6 +47,9 @@ export function parseOptions(reader: PipeReader): ParsedOptions | undefined {
     filters.push(reader.filter());
     reader.expect(/\)/y, 'a closing parenthesis');
   }
+  // These filters apply to every subquery, so one of their own would apply to itself.
+  if (subqueriesIn({ filter: joined('and', filters), pipes: [] }).length > 0)
+    throw queryError(0, 'global_filter takes no subquery');
   reader.subqueryOptions = `${reader.text.slice(0, reader.next())}) `;
   const [, step, offset] = reader.take(/, step=([1-9]\d{0,13}) offset (-?\d{1,14})/y) ?? [];
   reader.expect(/\)/y, 'a closing parenthesis');

@@ -16,7 +16,7 @@ import {
   type SortPipe,
 } from './pipe.ts';
 import { PipeReader, type PipeReaderOptions } from './pipe-reader.ts';
-import { addedFields, subqueriesIn, termsIn } from './pipeline-fields.ts';
+import { addedFields, termsIn } from './pipeline-fields.ts';
 import { subqueryText } from './subqueries.ts';
 
 const PARSERS = {
@@ -66,6 +66,8 @@ interface Parsed {
   readonly pipeline: Pipeline;
   /** Where the filter and each pipe end in the text. */
   readonly ends: readonly number[];
+  /** Where each subquery starts. */
+  readonly subqueries: readonly number[];
 }
 
 /** The latest queries, by the length of their text. One call needs its own several times, and those of its warnings. */
@@ -79,9 +81,9 @@ export function parsePipeline(text: string, options?: PipeReaderOptions): Pipeli
 
 /** Parses a query that may have no pipes or subqueries, because it selects whole records. Throws like parseQuery(). */
 export function parseFilter(text: string, options?: PipeReaderOptions): Query {
-  const { pipeline, ends } = parseOnce(text, options);
-  if (pipeline.pipes.length > 0 || subqueriesIn(pipeline).length > 0)
-    throw queryError(pipeline.pipes.length > 0 ? (ends[0] ?? 0) : 0, 'expected a filter without pipes');
+  const { pipeline, ends, subqueries } = parseOnce(text, options);
+  if (pipeline.pipes.length > 0) throw queryError(ends[0] ?? 0, 'expected a filter without pipes');
+  if (subqueries[0] !== undefined) throw queryError(subqueries[0], 'expected a filter without a subquery');
   return pipeline.filter;
 }
 
@@ -99,7 +101,7 @@ function parseOnce(text: string, options?: PipeReaderOptions): Parsed {
 }
 
 class PipelineReader extends PipeReader {
-  #subqueries = 0;
+  readonly #subqueries: number[] = [];
 
   pipeline(): Parsed {
     const { pipesMax } = QUERY_LIMITS;
@@ -115,12 +117,12 @@ class PipelineReader extends PipeReader {
       this.made = pipes.flatMap(addedFields);
     }
     this.made = outer;
-    return { pipeline: { filter, pipes }, ends };
+    return { pipeline: { filter, pipes }, ends, subqueries: this.#subqueries };
   }
 
   subquery(): string {
     const [start, { subqueriesMax }] = [this.next(), QUERY_LIMITS];
-    if (++this.#subqueries > subqueriesMax)
+    if (this.#subqueries.push(start) > subqueriesMax)
       throw queryError(start, `a query is limited to ${subqueriesMax} subqueries`);
     return subqueryText(this, start, this.pipeline().pipeline);
   }
@@ -131,7 +133,7 @@ function parse(text: string, readerOptions: PipeReaderOptions = {}): Parsed {
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   const reader = new PipelineReader(text, readerOptions);
   const options = reader.isLogsql ? undefined : parseOptions(reader);
-  const { pipeline: written, ends } = reader.pipeline();
+  const { pipeline: written, ...places } = reader.pipeline();
   const pipeline = options === undefined ? written : withOptions(written, options);
   if (reader.peek(/\)/y)) throw queryError(reader.next(), 'this parenthesis was not opened');
   const excessWord = reader.peek(/[a-z_]+/iy)?.[0];
@@ -146,7 +148,7 @@ function parse(text: string, readerOptions: PipeReaderOptions = {}): Parsed {
     .filter((part) => part.kind === 'regex' || part.kind === 'regexp' || part.kind === 'replace')
     .filter((part) => part.kind !== 'replace' || part.isRegexp)[regexesMax];
   if (excess) throw queryError(excess.offset, `a query is limited to ${regexesMax} regular expressions`);
-  return { pipeline, ends };
+  return { pipeline, ...places };
 }
 
 function pipeName(reader: PipeReader): PipeName {

@@ -212,7 +212,14 @@ test('a subquery finds up to 10,000 values, for pages and aggregates, and report
   expect((await client.query('ids', 'user:in(* | fields usser)')).mistakes).toEqual([
     expect.stringContaining('did you mean user?'),
   ]);
-  await expect(Array.fromAsync(client.search('ids', filter))).rejects.toThrow('without pipes');
+  await expect(Array.fromAsync(client.search('ids', filter))).rejects.toMatchObject({
+    message: expect.stringContaining('without a subquery'),
+    details: { position: 9 },
+  });
+  expect(await ask('query', { query: '*', extra_filters: filter })).toMatch(/^400 .*without a subquery/);
+  await expect(client.query('ids', `options(dialect=logsql, global_filter=(${filter})) *`)).rejects.toThrow(
+    'takes no subquery',
+  );
 });
 
 test('LogsQL API: top and limit apply to each step', async () => {

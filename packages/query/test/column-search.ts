@@ -21,8 +21,12 @@ export function columnsOf(matcher: Matcher, frames: PackedGroup) {
   return { ...columns, places: [[0, frames.ends.length]] };
 }
 
+export function finished({ plan, collected }: Aggregation) {
+  return plan.finish(collected.kind === 'aggregate' && collected.partial ? [collected.partial] : []);
+}
+
 function answerOf(collector: Collector) {
-  if (collector instanceof Aggregation) return collector.finish();
+  if (collector instanceof Aggregation) return finished(collector);
   return (collector as TopHits).hits.map((hit) => ({
     ...hit,
     frame: Buffer.from(hit.frame).toString('latin1'),

@@ -28,7 +28,7 @@ import {
   term,
   WORDS,
 } from './arbitraries.ts';
-import { columnsOf, compiledFilter, onColumns, onRows } from './column-search.ts';
+import { columnsOf, compiledFilter, finished, onColumns, onRows } from './column-search.ts';
 import { runnerOf } from './run-plan.ts';
 
 const OPTIONS = { ...RUNS, numRuns: Math.ceil(RUNS.numRuns / 8), endOnFailure: true };
@@ -143,7 +143,7 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
     const compiled = counting.on('p', timeZoneNamed());
     const { rebuilt } = onColumns({ partition: 'p', compiled, collector: counts }, columns);
     const total = compiledFilter(matcher, query).match(all).positions.length;
-    expect(counts.finish().rows, JSON.stringify(query)).toEqual([{ n: total }]);
+    expect(finished(counts).rows, JSON.stringify(query)).toEqual([{ n: total }]);
     decided += Math.max(0, total - rebuilt);
   }
   return decided;

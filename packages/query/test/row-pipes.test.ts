@@ -10,7 +10,7 @@ import {
 } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { columnsOf, finished, onColumns, onRows } from './column-search.ts';
 import { runnerOf } from './run-plan.ts';
 
 const raw = String.raw;
@@ -44,7 +44,7 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     });
     const own = search();
     expect(onColumns(search(), columnsOf(matcher, frames)).answer).toEqual(onRows(own, frames));
-    return own.collector.finish().rows;
+    return finished(own.collector).rows;
   }
 
   test.each([

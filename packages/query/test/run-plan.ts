@@ -14,6 +14,7 @@ import {
 } from '@mendlog/query';
 import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf } from '@mendlog/test-support/matchers';
+import { finished } from './column-search.ts';
 
 export function runnerOf(matcher: Matcher) {
   const run = (
@@ -42,7 +43,7 @@ export function runnerOf(matcher: Matcher) {
     }
     const { rows, warnings } = plan.paging
       ? { rows: compiled.rows(packItems('p', hits), timeZoneNamed(zone)).rows, warnings: [] }
-      : aggregation.finish();
+      : finished(aggregation);
     return { rows, warnings };
   };
   return run;

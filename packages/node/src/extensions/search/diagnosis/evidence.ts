@@ -74,7 +74,7 @@ export class Evidence {
       .match(frames, { window });
   }
 
-  async aggregate(query: string, hits: readonly Hit[]): Promise<ReturnType<Aggregation['finish']>> {
+  async aggregate(query: string, hits: readonly Hit[]): Promise<ReturnType<CompiledPlan['finish']>> {
     const [{ shownName, readingOf, pace }, plan] = [this.scope, this.#plan(query)];
     const collector = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, plan);
     for (const [partition, own] of Map.groupBy(hits, (hit) => hit.partition)) {

@@ -18,13 +18,8 @@ import { CLUSTER_ID, type ClusterLabel, parseLabel } from './cluster-label.ts';
 import { ServerClock } from './deadlines.ts';
 import type { ExpectedCluster, Sighting } from './expected-cluster.ts';
 import { Link } from './link/link.ts';
-import {
-  decodeResponse,
-  encodeRequest,
-  ITEM_OVERHEAD_BYTES,
-  type RequestMessage,
-  type ResponseMessage,
-} from './messages.ts';
+import { decodeInSlices } from './long-lists.ts';
+import { encodeRequest, ITEM_OVERHEAD_BYTES, type RequestMessage, type ResponseMessage } from './messages.ts';
 import { type PendingCall, PendingCalls } from './pending-calls.ts';
 import { CLOCK_ID, CONDITION_ID, DRAINED_CLOSE_CODE, hasLanes, NOTICE_ID } from './protocol.ts';
 import { DEFECT, defectOf } from './redial-rule.ts';
@@ -496,7 +491,7 @@ export class Connection<Calls extends object> {
   #receive(bytes: Uint8Array): void {
     let response: ResponseMessage;
     try {
-      response = decodeResponse(bytes);
+      response = decodeInSlices(bytes, this.#ports.runtime);
     } catch {
       this.#socket?.close(1007, 'malformed response');
       return;

@@ -80,6 +80,23 @@ const packr = new Packr({ useRecords: false, mapsAsObjects: true });
 const PROTO_KEY = Buffer.from(packr.pack('__proto__'));
 const mapUnpackr = new Unpackr({ useRecords: false, mapsAsObjects: false });
 
+/** The data of an answer that is already in MessagePack. */
+export class Encoded {
+  readonly parts: readonly Uint8Array[];
+
+  constructor(parts: readonly Uint8Array[]) {
+    this.parts = parts;
+  }
+}
+
+export function encodeValue(value: unknown): Uint8Array {
+  return packr.pack(value);
+}
+
+export function decodeValue(bytes: Uint8Array): unknown {
+  return asBuffer(bytes).includes(PROTO_KEY) ? withObjects(mapUnpackr.unpack(bytes)) : packr.unpack(bytes);
+}
+
 export function encodeRequest(message: RequestMessage): Uint8Array {
   const { id } = message;
   switch (message.type) {
@@ -109,7 +126,8 @@ function optionalFieldsOf({ traceparent, sentMs }: CallMessage): unknown[] {
 export function encodeResponse(message: ResponseMessage): Uint8Array {
   switch (message.type) {
     case 'answer':
-      return packr.pack([message.id, ANSWER, message.data]);
+      if (!(message.data instanceof Encoded)) return packr.pack([message.id, ANSWER, message.data]);
+      return Buffer.concat([packr.pack([message.id, ANSWER, null]).subarray(0, -1), ...message.data.parts]);
     case 'refusal':
       return packr.pack([message.id, REFUSAL, message.error]);
     case 'item':
@@ -151,7 +169,7 @@ function withOptionalFields(call: CallMessage, fields: readonly unknown[]): Call
 
 /** Decodes a server's message. Throws MALFORMED if it is invalid. */
 export function decodeResponse(bytes: Uint8Array): ResponseMessage {
-  const { id, fields } = unpack(bytes, asBuffer(bytes).includes(PROTO_KEY));
+  const { id, fields } = unpack(bytes, true);
   const [, kind, body] = fields;
   if (fields.length === 3 && kind === ANSWER) return { id, type: 'answer', data: body };
   if (fields.length === 3 && kind === REFUSAL && isErrorShape(body))
@@ -164,7 +182,7 @@ export function decodeResponse(bytes: Uint8Array): ResponseMessage {
 function unpack(bytes: Uint8Array, keepsProtoKey = false): { id: number; fields: readonly unknown[] } {
   let message: unknown;
   try {
-    message = keepsProtoKey ? withObjects(mapUnpackr.unpack(bytes)) : packr.unpack(bytes);
+    message = keepsProtoKey ? decodeValue(bytes) : packr.unpack(bytes);
   } catch (cause) {
     throw new MendlogError('MALFORMED', 'a message is not MessagePack', { cause });
   }
@@ -212,7 +230,7 @@ export function hasMoreValuesThan(message: Uint8Array, valuesMax: number): boole
  * Returns the encoded size of the value at an offset. For an array or map, this is the size of its header, because the
  * items follow as values of their own.
  */
-function encodedBytes(message: Uint8Array, at: number): number {
+export function encodedBytes(message: Uint8Array, at: number): number {
   const marker = message[at] ?? 0;
   if (marker >= 0xa0 && marker <= 0xbf) return 1 + (marker & 0x1f);
   const following = FOLLOWING[marker - 0xc4] ?? 0;

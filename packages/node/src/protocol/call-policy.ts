@@ -50,6 +50,8 @@ export interface PolicyOptions {
    * true for queries.
    */
   readonly takesSlot: boolean;
+  /** Whether the response is an object whose lists may be too long to encode at once. Defaults to false. */
+  readonly hasLongLists: boolean;
   /**
    * Whether callers with tokens are refused while this process has no token lease, which means that it may have missed
    * a revocation. Defaults to true, except for monitoring.
@@ -98,6 +100,7 @@ export function policyOf<Type extends CallType, R, S>(
     type,
     audit: false,
     takesSlot: type === 'query',
+    hasLongLists: false,
     // Monitoring must work during an outage.
     needsLease: declared.needs !== 'nothing' && declared.needs !== 'observe',
     isProbe: false,

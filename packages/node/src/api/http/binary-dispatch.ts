@@ -1,6 +1,7 @@
 /** Dispatches calls on binary connections according to their declarations. */
 
 import { MendlogError } from '@mendlog/core';
+import { encodeInSlices } from '@mendlog/transport/long-lists';
 import { refusalOfCall } from '@mendlog/transport/previous-release';
 import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
 import type { CallType } from '../../protocol/call-policy.ts';
@@ -53,5 +54,6 @@ export async function dispatchCall(
   if (declared.scope === 'peers' && !ctx.identity.isPeer)
     throw new MendlogError('UNAUTHORIZED', 'peer procedures require the cluster secret');
   admit(ctx, path, declared);
-  return await handleAdmitted(ctx, call, declared);
+  const response = await handleAdmitted(ctx, call, declared);
+  return declared.hasLongLists ? await encodeInSlices(response as object, ctx.clock) : response;
 }

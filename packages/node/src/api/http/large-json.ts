@@ -1,7 +1,7 @@
 /** Sends a JSON response that may be too long to serialize at once. */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { inSlices } from '../../common/in-slices.ts';
+import { inSlices, type Turns } from '../../common/in-slices.ts';
 import { isObject } from '../../common/is-object.ts';
 import type { Exchange } from './log-body.ts';
 import { JSON_TYPE } from './rest-responses.ts';
@@ -24,6 +24,13 @@ export async function sendLargeJson({ response, context }: Exchange, body: unkno
   const last = parts.pop();
   for (const part of parts) response.write(part);
   response.end(last);
+}
+
+/** Like `JSON.stringify()`, for plain data. */
+export async function stringifyInSlices(turns: Turns, value: object): Promise<string> {
+  let text = '';
+  for await (const texts of inSlices(turns, textsOf(value))) text += texts.join('');
+  return text;
 }
 
 /** Yields the JSON of a value and then `end`, with one text for each item of a list. */

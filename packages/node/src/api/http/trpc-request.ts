@@ -14,6 +14,7 @@ import { type Declaration, t } from '../calls/call-pipeline.ts';
 import { errorShapeOf } from '../calls/error-shape.ts';
 import { handleTrpc, trpcErrorOf } from '../calls/json-call.ts';
 import { trpcContext } from './call-context.ts';
+import { stringifyInSlices } from './large-json.ts';
 import type { Exchange } from './log-body.ts';
 import { offHeap } from './off-heap.ts';
 import { retryAfterOf } from './problem-details.ts';
@@ -121,8 +122,15 @@ export async function serveTrpc({ request, response, context }: Exchange, calls:
     );
   });
   // Each result is serialized when it arrives, because all of them at once could hold the event loop.
-  const texts = await Promise.all(results.map(async (result) => JSON.stringify(await result)));
-  const text = offHeap(calls.isBatch ? `[${texts.join()}]` : texts.join());
+  const texts = await Promise.all(
+    results.map(async (pending, i) => {
+      const result = await pending;
+      return calls.procedures[i]?.declared.hasLongLists && 'result' in result
+        ? await stringifyInSlices(ctx.clock, result)
+        : JSON.stringify(result);
+    }),
+  );
+  const text = offHeap(calls.isBatch ? `[${texts.join()}]` : (texts[0] ?? ''));
   const headers = { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
   if (errors.length === 0) response.writeHead(200, headers);
   else

@@ -130,6 +130,7 @@ export const search = {
     at: 'GET /api/query',
     summary: 'Filter logs by their detected fields, and aggregate them with pipes',
     ...policy,
+    hasLongLists: true,
     input: QueryInput,
     output: QueryOutput,
     errors,

@@ -60,12 +60,27 @@ test.for<[string, Record<string, string>, mark: RegExp, count: number]>([
   ['hits', { query: '{partition="many"}', field: 'id', step: '1w' }, /total/g, GROUPS],
   ['field_values', { query: '{partition="many"}', field: 'id' }, /hits/g, GROUPS],
   ['/api/query', { partition: 'many', q: '* | stats by (id) count() a' }, /"a"/g, GROUPS],
+  ['/trpc/search.rows', { input: '{"partition":"many","q":"* | stats by (id) count() a"}' }, /"a"/g, GROUPS],
 ])('event loop: %s makes a large response in slices (%j)', async ([route, parameters, mark, count]) => {
   const path = route.startsWith('/') ? route : `/select/logsql/${route}`;
   const { text, most } = await counted(() => ask(path, parameters));
   expect(text.match(mark)?.length).toBe(count);
   expect(text.length).toBeGreaterThan(2_000_000);
   expect(most).toBeLessThan(1_000_000);
+});
+
+test('event loop: a large binary response is encoded and decoded in slices', async () => {
+  const { concat } = Buffer;
+  const sizes: number[] = [];
+  // Each slice is joined once by the node, and once by the client.
+  vi.spyOn(Buffer, 'concat').mockImplementation((...args) => {
+    const joined = concat(...args);
+    sizes.push(joined.length);
+    return joined;
+  });
+  const { rows } = await client.query('many', '* | stats by (id) count() a');
+  expect(rows).toHaveLength(GROUPS);
+  expect(sizes.filter((size) => size >= 128 * 1024 && size < 129 * 1024).length).toBeGreaterThan(30);
 });
 
 test('event loop: only large aggregates merge on the other thread, and its failure changes no result', async () => {

@@ -79,7 +79,9 @@ export class TailService implements Tails {
       const { changes } = peers.connectionTo(node).call.batches;
       return itemsOf((how) => changes.subscribe({ ...request, here: true }, how), ended && { signal: ended });
     };
-    return request.here && own ? open(peers.self, signal) : clusterChanges(this.#parts, open, signal);
+    if (request.here && own) return open(peers.self, signal);
+    // A tail begins at its first complete page. A consumer, which has no start time, uses every page.
+    return clusterChanges(this.#parts, open, { signal, mustComplete: Boolean(request.sinceMs) });
   }
 
   follow(request: FollowRequest, signal: AbortSignal | undefined): AsyncIterable<FollowPage> {

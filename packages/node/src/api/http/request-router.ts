@@ -55,6 +55,7 @@ import { eventStreamSink, HttpResponseAccounts, socketSink } from './response-si
 import { serveRest } from './rest.ts';
 import { refuse } from './rest-responses.ts';
 import type { SpreadPeers } from './spread-viewers.ts';
+import { StreamPings } from './stream-pings.ts';
 import { EVENT_STREAM_HEADERS, serveEvents } from './trpc-events.ts';
 import type { TrpcRequest } from './trpc-request.ts';
 import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.ts';
@@ -204,10 +205,11 @@ export function createRequestRouter(
       },
     }),
   });
+  const pings = new StreamPings(runtime);
   const serveCalls = (exchange: Exchange, call: TrpcRequest): Promise<void> => {
     if (call.procedures[0]?.declared.type !== 'subscription') return serveTrpc(exchange, call);
     const ctx = trpcContext(asViewer(exchange.streamed('endless'), exchange.response), exchange.request, 1);
-    return serveEvents(exchange, { router: api.router, runtime, ctx, call });
+    return serveEvents(exchange, { router: api.router, pings, ctx, call });
   };
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = new BinaryAdapter({

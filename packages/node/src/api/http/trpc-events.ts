@@ -3,19 +3,18 @@
  * passes each line through five web streams, which more than doubles a viewer's memory and the cost of an event.
  */
 
-import type { Runtime } from '@mendlog/transport/runtime';
-import { tasksOf } from '@mendlog/transport/tasks';
 import { type AnyTRPCRouter, callTRPCProcedure, getTRPCErrorShape, type TrackedEnvelope } from '@trpc/server';
 import { isObject } from '../../common/is-object.ts';
 import { type CallContext, streamOptionsOf, t } from '../calls/call-pipeline.ts';
 import { trpcErrorOf } from '../calls/json-call.ts';
 import type { Exchange } from './log-body.ts';
+import type { StreamPings } from './stream-pings.ts';
 import { StreamedResponse } from './streamed-response.ts';
 import { readInputs, type TrpcRequest } from './trpc-request.ts';
 
 interface Subscription {
   readonly router: AnyTRPCRouter;
-  readonly runtime: Runtime;
+  readonly pings: StreamPings;
   readonly ctx: CallContext;
   readonly call: TrpcRequest;
 }
@@ -25,7 +24,7 @@ export const EVENT_STREAM_HEADERS = { vary: 'origin', 'cache-control': 'no-store
 
 export async function serveEvents(
   { request, response }: Exchange,
-  { router, runtime, ctx, call }: Subscription,
+  { router, pings, ctx, call }: Subscription,
 ): Promise<void> {
   const stream = new StreamedResponse(response, 'text/event-stream');
   const [{ signal }, { ping, client }] = [stream, streamOptionsOf(ctx)];
@@ -38,7 +37,7 @@ export async function serveEvents(
   // A write fails only when the client has left, which aborts the subscription too.
   const send = (text: string): Promise<void> => stream.write(text).catch(() => {});
   void send(named('connected', JSON.stringify(client)));
-  const pings = tasksOf(runtime).every('event-stream-pings', ping.intervalMs, () => send(PING));
+  using _pinging = pings.every(ping.intervalMs, () => response.writableNeedDrain || response.write(PING));
   try {
     for await (const [id, data] of (await subscribing) as AsyncIterable<TrackedEnvelope<unknown>>) {
       await send(`data: ${JSON.stringify(data)}\nid: ${id}\n\n\n`);
@@ -49,8 +48,6 @@ export async function serveEvents(
     const error = trpcErrorOf(thrown);
     const shape = getTRPCErrorShape({ config: t._config, error, type, path, input: undefined, ctx });
     response.end(named('serialized-error', JSON.stringify(shape)));
-  } finally {
-    pings.stop();
   }
 }
 

@@ -52,7 +52,6 @@ const FILTERS: [string, string][] = [
   ['contains_any(slow, "disk full")', '01'],
   ['contains_all(Disk, slow)', '1'],
   ['host:in(status:=502 | fields host)', '0'],
-  ['host:in(status:=200 | uniq by (host))', '123'],
   ['-n:in(host:in(full | fields host) | math n + 1 as m | fields m)|filter n:<3', '02'],
   ['n:in(absent | fields n)', ''],
   ['n:in(n:range[1, 2) | fields n)', '1'],
@@ -78,6 +77,14 @@ describe('LogsQL filters', () => {
     expect(found(query)).toBe(expected);
     expect(found(inLogsql(query))).toBe(expected);
   });
+
+  test.for(['uniq by (host)', 'fields host'])(
+    'an empty value of a subquery counts only in LogsQL (%s)',
+    (pipe) => {
+      const query = `host:in(n:>0 | ${pipe})`;
+      expect([found(query), found(inLogsql(query))]).toEqual(['1', '123']);
+    },
+  );
 
   test.for([
     ['seq("a", "b")', 'seq'],

@@ -22,8 +22,10 @@ export function subqueryText(reader: PipeReader, start: number, { pipes }: Pipel
     );
   const name = quotedName(reader.isLogsql ? logsqlNameOf(field) : field);
   // As text, a number keeps its digits, and an array its spelling.
-  const listing = `rename ${name} as value | uniq by (value) limit ${QUERY_LIMITS.subqueryValuesMax + 1} | format "<value>" as value`;
-  return `${reader.subqueryOptions}${reader.text.slice(start, reader.next())} | ${listing}`;
+  const listing = `rename ${name} as value | uniq by (value) limit ${QUERY_LIMITS.subqueryValuesMax + 2} | format "<value>" as value`;
+  // In LogsQL, one row without the field makes every record without it match. That is rarely meant.
+  const nonEmpty = reader.isLogsql ? '' : ' | filter value:!=""';
+  return `${reader.subqueryOptions}${reader.text.slice(start, reader.next())} | ${listing}${nonEmpty}`;
 }
 
 /** The values in the result of a subquery. Throws TOO_LARGE. */

@@ -348,6 +348,7 @@ test.for<[string, object, string]>([
   ['stats_query', { query: '{partition="api"} level:erorr | count()' }, '400 .*not a level'],
   ['query', { query: 'x | stream_context after 1', extra_filters: 'a:b' }, '400 .*extra filters'],
   ['query', { query: '*', extra_filters: ' /['.repeat(2000) }, '400 .*4096 characters'],
+  ['query', { query: 'a:~"("' }, '400 .*invalid query: .*parenthesis is not closed'],
   ['facets', { query: '*' }, '404 .*facets is not supported'],
   ['hits', { query: '*', step: '0s' }, '400 .*step'],
   ['hits', { query: '*', step: '1s', start: '1798000000', end: '1799000000' }, '413 .*1000000 steps'],

@@ -1,6 +1,6 @@
 /** One LogsQL request, and the calls of `search.rows` that answer it. They run as its caller's own calls would. */
 
-import type { TimeWindow } from '@mendlog/core';
+import { MendlogError, type TimeWindow } from '@mendlog/core';
 import {
   ALL_RECORDS,
   ALL_TIME,
@@ -115,10 +115,8 @@ export class LogsqlRequest {
       consistency: this.parameters.text('consistency'),
       cursor,
     };
-    return (await handleAdmitted(
-      context,
-      { path: 'search.rows', input },
-      search.rows.declared,
+    return (await handleAdmitted(context, { path: 'search.rows', input }, search.rows.declared).catch(
+      withoutPosition,
     )) as QueryResult;
   }
 
@@ -129,4 +127,10 @@ export class LogsqlRequest {
     const named = rows.values().map((row) => new Map(names.entriesOf(row)));
     return { warnings, mistakes, rows: await listInSlices(this.exchange.context.clock, named) };
   }
+}
+
+/** A position in a composed query is not that in the text which the user wrote. */
+function withoutPosition(thrown: unknown): never {
+  if (!(thrown instanceof MendlogError) || thrown.details?.position === undefined) throw thrown;
+  throw new MendlogError(thrown.code, thrown.message.replace(/ at position \d+/, ''));
 }

@@ -35,15 +35,20 @@ test('checkpoints: the intervals of stores are spread over the last third of the
   expect(new Set(seconds)).toEqual(new Set(counters(20, 29)));
 });
 
-test('blocks: a large one is compressed once it is idle, ahead of its checkpoint, and a small one is not', async () => {
+test('blocks: a large one and the small rest after it are compressed once idle, and a lone small one is not', async () => {
   await using opened = new TestStore();
   const runs = vi.spyOn(Checkpointer.prototype, 'run');
   const lines = (count: number) => counters(1, count).map((n) => lineFrame(n));
-  await opened.store.apply([groupOf('large', lines(3000)), groupOf('small', lines(250))], []);
+  const withRest = lines(Math.ceil((1024 * 1024 + 32 * 1024) / lineFrame(3001).length));
+  await opened.store.apply(
+    [groupOf('large', lines(3000)), groupOf('small', lines(250)), groupOf('with-rest', withRest)],
+    [],
+  );
   const compressedIn = (partition: string) =>
     opened.store
-      .compressedWithin(partition, { from: 0, to: 5000 }, { kind: 'all', operands: [] })
+      .compressedWithin(partition, { from: 0, to: 20_000 }, { kind: 'all', operands: [] })
       .reduce((sum, { records }) => sum + records, 0);
   await expect.poll(() => compressedIn('large'), { timeout: 15_000 }).toBe(3000);
+  await expect.poll(() => compressedIn('with-rest'), { timeout: 15_000 }).toBe(withRest.length);
   expect([compressedIn('small'), runs.mock.calls.length]).toEqual([0, 0]);
 });

@@ -32,6 +32,8 @@ export class MemoryBlock<Owner> implements BlockContents {
   compressing: Promise<unknown> | undefined;
   /** Whether the block will be compressed, and so may grow larger. */
   isLarge = false;
+  /** Whether the block continues a large one that is full. */
+  followsLarge = false;
   /** Whether no record has been added since the last call of `Memtable.closeIdle`. */
   isIdle = false;
 
@@ -104,8 +106,10 @@ export class Memtable<Owner extends BlockOwner> {
     let room = block === undefined ? 0 : this.#roomIn(block);
     if (block === undefined || room <= 0) {
       room = this.#blockBytes;
-      if (block !== undefined && this.blocks.get(block.id)?.isLarge) this.full.push(block.id);
+      const large = block !== undefined && this.blocks.get(block.id)?.isLarge ? block.id : undefined;
+      if (large !== undefined) this.full.push(large);
       block = this.create(owner, run.position);
+      (this.blocks.get(block.id) as MemoryBlock<Owner>).followsLarge = large !== undefined;
       this.#open.set(owner, block);
     }
     const fullAt = itemStart(frames, from) + room;
@@ -163,13 +167,13 @@ export class Memtable<Owner extends BlockOwner> {
   }
 
   /**
-   * Counts as full each large block that has received no record since the last call, so that searches need not parse its
-   * records until the next checkpoint.
+   * Counts as full each block that is large or follows a large one, if it has received no record since the last call.
+   * Searches then need not parse its records until the next checkpoint.
    */
   closeIdle(): void {
     for (const [owner, { id }] of this.#open) {
       const contents = this.blocks.get(id);
-      if (!contents?.isLarge) continue;
+      if (!(contents?.isLarge || contents?.followsLarge)) continue;
       if (contents.isIdle) {
         this.full.push(id);
         this.close(owner);

@@ -1,5 +1,5 @@
 /**
- * Runs a few queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
+ * Runs some queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
  * node's partitions, count in no metric, and end as soon as a real search starts. They wait while many writes arrive.
  */
 
@@ -18,7 +18,10 @@ const ATTEMPTS_MAX = 3;
 const TOTAL_MS_MAX = 3000;
 const QUERY_MS_MAX = 500;
 const PARTITIONS_MAX = 8;
-const ROUNDS = 3;
+/** V8 optimizes a function that runs once for each query only after about 50 of them. */
+const ROUNDS = 10;
+/** A search for a common word reads most columns, so only the first rounds have one. */
+const WORD_ROUNDS = 2;
 const COUNT = 'stats count()';
 
 export function scheduleWarmUp(
@@ -55,8 +58,8 @@ async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<
     return outcome.status === 'fulfilled' ? outcome.value.rows : [];
   };
   await run('"absentword"');
-  const queries = queriesLike(await run('* | limit 3'));
-  for (let round = 0; round < ROUNDS; round++) for (const query of queries) await run(query);
+  const rows = await run('* | limit 3');
+  for (let round = 0; round < ROUNDS; round++) for (const query of queriesLike(rows, round)) await run(query);
 }
 
 function largestPartitions({ store }: SearchSources): string[] {
@@ -66,16 +69,19 @@ function largestPartitions({ store }: SearchSources): string[] {
     .slice(0, PARTITIONS_MAX);
 }
 
-/** One query of each common kind, on the fields of these rows. */
-function queriesLike(rows: readonly QueryRow[]): string[] {
+/** One query of each common kind, on the fields of these rows. They differ by `round`, so that they are parsed anew. */
+function queriesLike(rows: readonly QueryRow[], round: number): string[] {
   const fields = rows.flatMap(Object.entries).filter(([name]) => !name.startsWith('_'));
   const number = quotedName(fields.findLast(([, value]) => typeof value === 'number')?.[0] ?? '_level');
   const [name, text] = fields.findLast(([, value]) => /^[\w-]{8,64}$/.test(value)) ?? ['_level', 'info'];
   return [
-    '* | stats by (_time:10m, _level) count()',
-    `${quotedName(name)}:"${text}"`,
-    `${number}:>100 | ${COUNT}`,
-    `error | ${COUNT}`,
-    `* | top 5 by (${number})`,
+    `* | stats by (_time:${1 + round}h, _level) count()`,
+    `${quotedName(name)}:"${text}" | limit ${50 + round}`,
+    `${number}:>${100 + round} | ${COUNT}`,
+    `${quotedName(name)}:/${round}.$/ | ${COUNT}`,
+    `${number}:>${round} | stats by (_level) avg(${number})`,
+    `absentword${round} | ${COUNT}`,
+    round < WORD_ROUNDS ? `error | ${COUNT}` : `_level:error | ${COUNT}`,
+    `* | top ${5 + round} by (${number})`,
   ];
 }

@@ -50,7 +50,7 @@ export class Aggregation implements Collector {
   compacted(): Promise<void> | undefined {
     if (!this.plan.mergeInThread || this.#bytes <= PENDING_BYTES_MIN) return undefined;
     return this.#merged().then(() => {
-      this.#compact();
+      if (this.#partials.length > 1) this.#compact();
       return this.#merged();
     });
   }

@@ -30,6 +30,8 @@ interface QueryInput extends PlanOptions, Pick<Searched, 'q' | 'partition'> {
 type Found = QueryResult & Pick<Answered, 'records'>;
 
 const PAGE_ROWS = 100;
+/** The size of the records that are converted to rows in one call. */
+const BATCH_BYTES = 16 * 1024;
 /**
  * The format of a page cursor, `count[.time]~position`: the number of matches in earlier pages, the time at which the
  * first page ran (only if the query has relative times), and the position of the last match.
@@ -136,13 +138,22 @@ async function rowsOf(
   hits: readonly Hit[],
 ): Promise<{ rows: QueryRow[]; used: number }> {
   const rows: QueryRow[] = [];
-  let bytes = 0;
-  for (const [used, { partition, frame }] of hits.entries()) {
+  let [used, bytes, batchBytesMax] = [0, 0, BATCH_BYTES];
+  for (let first = hits[0]; first !== undefined; first = hits[used]) {
     await scope.pace();
-    const own = compiled.rows(packItems(scope.shownName(partition), [frame]), scope.readingOf(partition));
-    bytes += own.bytes;
-    if (used > 0 && bytes > LIMITS.searchPageBytesMax) return { rows, used };
-    rows.push(...own.rows);
+    const [{ partition }, frames] = [first, [first.frame]];
+    for (let size = first.frame.length, next = hits[used + 1]; next?.partition === partition;) {
+      size += next.frame.length;
+      if (size > batchBytesMax) break;
+      next = hits[used + frames.push(next.frame)];
+    }
+    const own = compiled.rows(packItems(scope.shownName(partition), frames), scope.readingOf(partition));
+    if (bytes + own.bytes <= LIMITS.searchPageBytesMax || used + frames.length === 1) {
+      rows.push(...own.rows);
+      [used, bytes] = [used + frames.length, bytes + own.bytes];
+    } else if (frames.length === 1) break;
+    // The page ends within this batch, so its matches are converted again one by one.
+    else batchBytesMax = 0;
   }
-  return { rows, used: hits.length };
+  return { rows, used };
 }

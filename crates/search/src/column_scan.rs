@@ -17,6 +17,7 @@ mod aggregate;
 mod extents;
 mod probe;
 mod select;
+mod sums;
 mod view;
 mod words;
 

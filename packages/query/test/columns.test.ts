@@ -84,6 +84,54 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
     expect(Object.fromEntries(Object.keys(costs).map((query) => [query, costOf(query)]))).toEqual(costs);
   });
 
+  test.for(
+    Object.entries({
+      integers: (n: number) => `${hash(n) % 5000}`,
+      'signs and decimals': (n: number) => `${((hash(n) % 9000) - 4000) / 8}`,
+      'leading zeros and dashes': (n: number) => (n % 9 === 0 ? '"-"' : `"0${hash(n) % 700}"`),
+      'words and null': (n: number) => ['null', '"none"', '""'][n % 11] ?? `${hash(n)}`,
+      '19 digits': (n: number) => `99999999${10_000_000_000 + hash(n)}`,
+      '20 digits': (n: number) => `999999999${10_000_000_000 + hash(n)}`,
+      durations: (n: number) => (n % 7 === 0 ? `"${n}ms"` : `${n}`),
+      exponents: (n: number) => `${n}e-2`,
+    }),
+  )('sums of a column are those of its rows (%s)', ([, cellOf]) => {
+    const frames = framesOf(3000, (n) => {
+      const members = [`"g":${hash(n) % 5}`, `"id":${n}`];
+      if (n % 13 > 0) members.push(`"a":${cellOf(n)}`);
+      if (n % 4 > 0) members.push(n % 8 > 4 ? `"attributes":{"b":${n % 300}}` : `"b":${cellOf(n + 1)}`);
+      return `{${members}}`;
+    });
+    const columns = columnsOf(matcher, frames);
+    for (const query of [
+      '* | stats sum(a), avg(a), count()',
+      'id:>100 | stats by (g, _time:1h) sum(a), avg(b), sum(a, b) both',
+      '* | stats sum(a) if (g:1) one, sum(b) if (b:>50) large',
+      '* | stats by (id) sum(a)',
+      '* | stats by (a:100) sum(a), max(b), avg(b)',
+      '* | stats sum(attributes.b), count_uniq(b)',
+      '* | filter g:>0 | math a * 2 as b | stats sum(a), sum(b)',
+    ])
+      expect(onColumns(searchOf(query), columns).answer, query).toEqual(onRows(searchOf(query), frames));
+  });
+
+  test.for<[string, number]>([
+    ['{"token":"dGVzdA=="}', 20],
+    ['{"token":"dGVzdA="}', 20],
+    ['assertion failed: dGVzdA==0', 20],
+    ['a=1 b=2 dGVzdA==0', 20],
+    ['{"log":"dGVzdA==0 a=1 b=2\\n","stream":"stdout"}', 20],
+    ['{"log":"dGVzdA=","stream":"stdout"}', 20],
+    ['a=1 b=2 dGVzdA=', 0],
+    ['a=1 b=2 dGVzdA=0', 0],
+  ])('a word before a comparison or padding is no name (%s)', ([line, n]) => {
+    const [frames, query] = [framesOf(20, () => line), 'dGVzdA | stats count() n'];
+    expect(onRows(searchOf(query), frames)).toMatchObject({ rows: [{ n }] });
+    const { answer, rebuilt } = onColumns(searchOf(query), columnsOf(matcher, frames));
+    expect(answer).toMatchObject({ rows: [{ n }] });
+    if (line.endsWith('A=0')) expect(rebuilt).toBe(0);
+  });
+
   test('a query on hundreds of fields reads only those that it names', () => {
     const nested = (n: number) =>
       Object.fromEntries([...'abcdefgh'].map((name, i) => [name, hash(n * i + n) >>> 4]));

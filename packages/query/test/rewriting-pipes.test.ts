@@ -86,3 +86,11 @@ test.for<[string, number[]]>([
   ];
   expect(run(query, lines).rows.map(({ _raw }) => lines.indexOf(String(_raw)))).toEqual(expected);
 });
+
+test('partition by tells values apart as stats does', () => {
+  const events = ['1.10', '1.1', '007', '7', 7, '1s', '1000', '', null].map((v, n) => ({ v, n }));
+  for (const batch of [1, 9])
+    expect(run('* | first by (n) partition by (v) | stats uniq_values(n) x', events, { batch }).rows).toEqual(
+      [{ x: ['0', '1', '2', '3', '5', '6', '7'] }],
+    );
+});

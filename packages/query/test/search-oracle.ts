@@ -120,7 +120,8 @@ function hasPhrase(text: string, term: TextTerm): boolean {
       .join('')
       .replace(/^[\w.@-]*/, '');
     if (/^"[ \t\n\f\r]*:/.test(after)) return /^$|(?:^|[{,])[ \t\n\f\r]*"$/.test(before);
-    return after.startsWith('=') && /(?:^|[" \t\n\f\r])$/.test(before);
+    if (before.endsWith('"') && /^="[,}\]]/.test(after)) return false;
+    return /^=(?!=)/.test(after) && /(?:^|[" \t\n\f\r])$/.test(before);
   };
   return characters.some(
     (_, start) =>

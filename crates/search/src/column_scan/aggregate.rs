@@ -3,6 +3,7 @@
 
 use super::probe::FieldProbe;
 use super::select::{Selection, Verdict, combine};
+use super::sums::add_up;
 use super::view::{Cells, View};
 use super::{CELL_COST, rebuild_undecided};
 use crate::columns::block::{Column, Grain};
@@ -135,8 +136,8 @@ impl<'a> Aggregator<'a> {
 
     fn project<'b>(&self, view: &View<'b>, selection: &mut Selection) -> Result<Projection<'b>> {
         let (block, inputs) = (view.block, &self.inputs);
-        let columns = columns_of(view, &inputs.fields, selection)?;
-        for stored in columns.iter().flat_map(|column| &column.stored) {
+        let columns = columns_of(view, inputs, selection)?;
+        for stored in columns.iter().flat_map(|(column, _)| &column.stored) {
             selection.refine(block, stored.grain)?;
         }
         match &inputs.time_buckets {
@@ -146,8 +147,9 @@ impl<'a> Aggregator<'a> {
         }
 
         let (grain, items) = (selection.grain, selection.items(Verdict::Yes));
-        let mut cells = Vec::new();
-        for column in columns {
+        let (mut cells, mut summed_indexes) = (Vec::new(), Vec::new());
+        for (column, is_summed) in columns {
+            summed_indexes.extend((is_summed && grain == Grain::Row).then_some(column.index));
             cells.extend(view.cells(&column, grain, &items)?.map(|own| (column, own)));
         }
         let mut rows = Combinations::together(items.len());
@@ -170,11 +172,19 @@ impl<'a> Aggregator<'a> {
         let is_varied = |cells: &Cells| {
             grain == Grain::Row && cells.values.references.is_none() && cells.values.numbers.is_some()
         };
-        let rows = if cells.iter().any(|(_, cells)| is_varied(cells)) {
-            Combinations::apart(items.len())
-        } else {
-            cells.iter().fold(rows, |rows, (_, cells)| cells.divide(&rows))
+        let divide = |rows: Combinations, columns: &[&mut Cells]| {
+            if columns.iter().any(|cells| is_varied(cells)) {
+                return Combinations::apart(items.len());
+            }
+            columns.iter().fold(rows, |rows, cells| rows.refined(&cells.codes, cells.limit()))
         };
+        let (mut summed, mut others) = (Vec::new(), Vec::new());
+        for (column, own) in &mut cells {
+            let is_summed = summed_indexes.contains(&column.index) && own.values.numbers.is_some();
+            if is_summed { summed.push(own) } else { others.push(own) }
+        }
+        let rows = divide(rows, &others);
+        let rows = add_up(&rows, &mut summed).unwrap_or_else(|| divide(rows, &summed));
         Ok(Projection {
             weights: view.weights(&rows, grain, &items),
             items,
@@ -187,11 +197,15 @@ impl<'a> Aggregator<'a> {
     }
 }
 
-/// Returns the columns of the fields at `paths`, in directory order. Marks as `Maybe` the selected rows whose
-/// fields cannot be read from the columns alone, so that they are rebuilt.
-fn columns_of<'a>(view: &View<'a>, paths: &[Vec<u8>], selection: &mut Selection) -> Result<Vec<Column<'a>>> {
+/// Returns the columns of the pipes' fields in directory order, each with whether it is only added up. Marks as
+/// `Maybe` the selected rows whose fields cannot be read from the columns alone, so that they are rebuilt.
+fn columns_of<'a>(
+    view: &View<'a>,
+    Inputs { fields, summed, .. }: &Inputs,
+    selection: &mut Selection,
+) -> Result<Vec<(Column<'a>, bool)>> {
     let mut columns = Vec::new();
-    for path in paths {
+    for (at, path) in fields.iter().enumerate() {
         let found = view.columns_at(path)?;
         let hidden = Vec::from_iter(found.iter().filter(|(column, _)| column.stored.is_none()));
         // Of one name in two envelopes the first counts, and the directory does not keep their order.
@@ -206,10 +220,10 @@ fn columns_of<'a>(view: &View<'a>, paths: &[Vec<u8>], selection: &mut Selection)
                 count(&hidden) > 0 || count(&enveloped) > 1
             })?;
         }
-        columns.extend(found.into_iter().map(|(column, _)| column));
+        columns.extend(found.into_iter().map(|(column, _)| (column, at + summed >= fields.len())));
     }
-    columns.sort_unstable_by_key(|column| column.index);
-    columns.dedup_by_key(|column| column.index);
+    columns.sort_unstable_by_key(|(column, is_summed)| (column.index, *is_summed));
+    columns.dedup_by_key(|(column, _)| column.index);
     if columns.len() > PROJECTED_COLUMNS_MAX {
         columns.clear();
         selection.doubt_all();
@@ -232,8 +246,7 @@ impl Projection<'_> {
             .reads(b"_partition")
             .then(|| (fields.store(b"_partition"), fields.store(request.partition.as_bytes())));
         // Rows share the text of a repeated value.
-        let mut spans =
-            Vec::from_iter(self.cells.iter().map(|(_, cells)| vec![None; cells.values.entries() + 1]));
+        let mut spans = Vec::from_iter(self.cells.iter().map(|(_, cells)| vec![None; cells.limit()]));
         let (mut piece, mut decoded) = (Vec::new(), <[Decoded; 2]>::default());
         for (position, (&item, &weight)) in self.rows.first_items.iter().zip(&self.weights).enumerate() {
             let (first, text_start) = (fields.list.len(), fields.text.len());

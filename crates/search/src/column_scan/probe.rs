@@ -87,11 +87,15 @@ pub fn test_entries(values: &Values, form: Form, probe: &mut dyn Probe) -> Resul
     Ok(verdicts)
 }
 
-/// Returns the factor that turns an entry's digits into its numeric value, if the mask is that of a number
-/// without an exponent.
-fn factor_of(mask: &[u8]) -> Option<f64> {
+/// Returns the number of digits after the point, if the mask is that of a number without an exponent.
+pub fn decimals_of(mask: &[u8]) -> Option<usize> {
     Number::parse(mask).filter(|_| !mask.iter().any(u8::is_ascii_alphabetic))?;
-    let decimals = mask.iter().rev().position(|&byte| byte == b'.').unwrap_or(0);
+    Some(mask.iter().rev().position(|&byte| byte == b'.').unwrap_or(0))
+}
+
+/// Returns the factor that turns an entry's digits into its numeric value.
+fn factor_of(mask: &[u8]) -> Option<f64> {
+    let decimals = decimals_of(mask)?;
     Some(if mask[0] == b'-' { -1.0 } else { 1.0 } / 10_f64.powi(decimals as i32))
 }
 

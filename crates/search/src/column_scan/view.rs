@@ -11,6 +11,7 @@ use crate::columns::values::{Values, gather};
 use crate::columns::{Result, Role, ensure};
 use crate::fields::{Kind, is_within};
 use crate::table::load::is_built_in;
+use crate::texts::Texts;
 use crate::time_source::TimeSource;
 use crate::zone::Zone;
 
@@ -28,6 +29,8 @@ pub struct Cells<'a> {
     pub values: &'a Values,
     /// A code for each class or row: 0 where the column is absent, otherwise the entry index plus one.
     pub codes: Vec<u32>,
+    /// The entries that replace those of `values` once they are added up (see sums.rs).
+    pub totals: Option<Texts>,
 }
 
 impl<'a> View<'a> {
@@ -100,7 +103,7 @@ impl<'a> View<'a> {
         } else {
             gather(&codes, &gather(block.classes()?, items))
         };
-        Ok(Some(Cells { values: block.values(stored)?, codes }))
+        Ok(Some(Cells { values: block.values(stored)?, codes, totals: None }))
     }
 
     /// The earliest and the latest time of each class or row.
@@ -147,14 +150,17 @@ impl<'a> View<'a> {
 }
 
 impl Cells<'_> {
-    pub fn divide(&self, combinations: &Combinations) -> Combinations {
-        combinations.refined(&self.codes, self.values.entries() + 1)
+    /// The number of possible codes.
+    pub fn limit(&self) -> usize {
+        self.totals.as_ref().map_or(self.values.entries(), Texts::len) + 1
     }
 
     #[inline(always)]
     pub fn write(&self, item: u32, out: &mut Vec<u8>) {
-        if let Some(entry) = self.codes[item as usize].checked_sub(1) {
-            self.values.write(entry as usize, out);
+        match (self.codes[item as usize].checked_sub(1), &self.totals) {
+            (Some(entry), Some(totals)) => totals.write(entry as usize, out),
+            (Some(entry), None) => self.values.write(entry as usize, out),
+            (None, _) => {}
         }
     }
 }

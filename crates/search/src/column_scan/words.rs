@@ -105,8 +105,19 @@ impl View<'_> {
     fn test_pieces(&self, mut probe: PieceProbe, grain: Grain) -> Result<Vec<Verdict>> {
         let (block, letters) = (self.block, letters_of(&probe.phrase.text));
         let layouts = block.layouts()?;
-        let holds = |literal: &[u8]| matches!(probe.holds(literal, Form::default()), Ok(true));
-        let by_step = Vec::from_iter(layouts.literals.iter().map(holds));
+        let mut holds = |literal: &[u8]| matches!(probe.holds(literal, Form::default()), Ok(true));
+        let mut by_step = Vec::from_iter(layouts.literals.iter().map(&mut holds));
+        // Whether the word before a last `=` is a name depends on how its value starts.
+        for (step, (literal, own)) in layouts.literals.iter().zip(&mut by_step).enumerate() {
+            if *own
+                && !holds(&[literal, b" "].concat())
+                && let Some(column) = layouts.column_of(step as u32)
+                && let Some(stored) = block.column(column)?.stored
+            {
+                *own =
+                    block.values(&stored)?.texts.iter().any(|text| matches!(text, [] | [b'=' | b'\\', ..]));
+            }
+        }
         let is_in_literals = by_step.contains(&true);
         let by_class = block.by_class(|template| {
             let steps = layouts.steps_of(template);

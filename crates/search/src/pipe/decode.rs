@@ -44,12 +44,12 @@ impl Reader<'_> {
             0 => Pipe::Filter(self.query(0)?),
             1 => Pipe::Fields(self.list(Self::bytes)?),
             2 => Pipe::Extract(self.extract()?),
-            3 => Pipe::Aggregate(Aggregate::Sort(Sort {
-                keys: self.list(|reader| Ok((reader.bytes()?, reader.flag()?)))?,
-                dividers: self.number()? as usize,
-                offset: self.number()? as usize,
-                limit: self.number()? as usize,
-            })),
+            3 => {
+                let keys = self.list(|reader| Ok((reader.bytes()?, reader.flag()?)))?;
+                let dividers = keys.len().min(self.number()? as usize);
+                let (offset, limit) = (self.number()? as usize, self.number()? as usize);
+                Pipe::Aggregate(Aggregate::Sort(Sort { keys, dividers, offset, limit }))
+            }
             4 => Pipe::Aggregate(Aggregate::Groups(Grouping {
                 ranked: Some(self.number()? as usize).filter(|&count| count > 0),
                 keys: self.list(Self::key)?,

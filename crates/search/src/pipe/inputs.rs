@@ -1,5 +1,6 @@
 //! What the pipes up to the first aggregate read of a record.
 
+use super::function::Operation;
 use super::group_key::{TimeBuckets, Transform};
 use super::{Aggregate, Extract, Formula, Pipe, Pipeline, Unpack};
 
@@ -7,6 +8,8 @@ use super::{Aggregate, Extract, Formula, Pipe, Pipeline, Unpack};
 pub struct Inputs {
     /// The dotted paths of the fields that are read. An empty path stands for the whole record.
     pub fields: Vec<Vec<u8>>,
+    /// How many of the last `fields` are only added up, by `sum` or `avg`. A field can be listed repeatedly.
+    pub summed: usize,
     /// The time buckets, if the pipes need only the bucket of `_time` and not its exact value.
     pub time_buckets: Option<TimeBuckets>,
     /// Whether the aggregate is a sort, which also reads all fields of the rows that it keeps.
@@ -62,9 +65,14 @@ impl Pipeline {
                             inputs.time_buckets = Some(buckets.clone());
                         }
                     }
-                    fields.extend(grouping.functions.iter().flat_map(|function| {
-                        [function.fields.clone(), function.condition.fields()].concat()
-                    }));
+                    let mut summed = Vec::new();
+                    for function in &grouping.functions {
+                        fields.extend(function.condition.fields());
+                        let adds = matches!(function.operation, Operation::Sum | Operation::Avg);
+                        if adds { &mut summed } else { &mut *fields }.extend_from_slice(&function.fields);
+                    }
+                    inputs.summed = summed.len();
+                    fields.extend(summed);
                     break;
                 }
             }

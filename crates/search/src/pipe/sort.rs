@@ -9,7 +9,7 @@ use super::tally::Tally;
 use super::{ROWS_MAX, is_small_enough};
 use crate::Error;
 use crate::bound::{Bound, GREATER, LESS};
-use crate::table::cell::{Cell, Rank};
+use crate::table::cell::{Cell, Rank, Value};
 use crate::table::{Selection, Table};
 use crate::time_source::TimeSource;
 
@@ -36,17 +36,18 @@ pub struct SortedRow {
     prefix_lengths: Vec<u8>,
 }
 
-impl SortedRow {
-    fn rank(&self, key: usize, field: &[u8]) -> Rank<'_> {
-        self.keys[key].value().rank(field)
-    }
+/// What tells the sets of `partition by` apart, as it does the groups of `stats`.
+fn spelling(value: Value) -> Vec<u8> {
+    let mut text = Vec::new();
+    value.write_canonical(&mut text);
+    text
 }
 
 impl Sort {
     pub fn collect(&self, table: &Table) -> Vec<SortedRow> {
         let columns: Vec<_> = self.keys.iter().map(|(field, _)| table.column(field)).collect();
         let ages: Vec<_> = table.rows.iter().map(|row| (row.time.ms, row.time.nanos, row.counter)).collect();
-        let order = self.first_rows(&ages, |row, key| columns[key][row].rank(&self.keys[key].0));
+        let order = self.first_rows(&ages, |row, key| columns[key][row]);
         let copy = |row: usize| SortedRow {
             keys: columns.iter().map(|column| column[row].to_cell()).collect(),
             age: ages[row],
@@ -97,7 +98,7 @@ impl Sort {
             return Err(Error::Malformed);
         }
         let ages: Vec<_> = rows.iter().map(|row| row.age).collect();
-        let order = self.first_rows(&ages, |row, key| rows[row].rank(key, &self.keys[key].0));
+        let order = self.first_rows(&ages, |row, key| rows[row].keys[key].value());
         *rows = order.into_iter().map(|row| std::mem::take(&mut rows[row])).collect();
         let problem = "sort and limit keep at most 100000 rows and 6 MiB; set a lower limit, or put | fields before them";
         (rows.len() <= ROWS_MAX && is_small_enough(rows)).ok_or(Error::TooLarge(problem))
@@ -106,8 +107,7 @@ impl Sort {
     pub fn finish(&self, rows: &[SortedRow], tally: &mut Tally) -> Table<'static> {
         let mut table = Table::default();
         let sets = rows.chunk_by(|a, b| {
-            let rank = |row, key: usize| SortedRow::rank(row, key, &self.keys[key].0);
-            (0..self.dividers).all(|key| rank(a, key) == rank(b, key))
+            (0..self.dividers).all(|key| spelling(a.keys[key].value()) == spelling(b.keys[key].value()))
         });
         for row in sets.flat_map(|set| set.iter().skip(self.offset)) {
             let partition = row.fields.iter().find(|(name, _)| name[..] == *b"_partition");
@@ -120,22 +120,25 @@ impl Sort {
         table
     }
 
-    fn first_rows<'a>(&self, ages: &[Age], rank_of: impl Fn(usize, usize) -> Rank<'a>) -> Vec<usize> {
-        let ranks: Vec<Vec<_>> =
-            (0..self.keys.len()).map(|key| (0..ages.len()).map(|row| rank_of(row, key)).collect()).collect();
+    fn first_rows<'a>(&self, ages: &[Age], value_of: impl Fn(usize, usize) -> Value<'a>) -> Vec<usize> {
+        let value_of = &value_of;
+        let column = |key: usize| (0..ages.len()).map(move |row| value_of(row, key));
+        let ranks_of = |key: usize| column(key).map(|value| value.rank(&self.keys[key].0)).collect();
+        let ranks: Vec<Vec<_>> = (0..self.keys.len()).map(ranks_of).collect();
+        let sets: Vec<Vec<_>> = (0..self.dividers).map(|key| column(key).map(spelling).collect()).collect();
         let directed = |order: Ordering, key: usize| {
             if self.keys.get(key).is_none_or(|key| key.1) { order.reverse() } else { order }
         };
         let mut order: Vec<_> = (0..ages.len()).collect();
         order.sort_by(|&a, &b| {
+            let by_set = |key: usize| sets.get(key).map_or(Ordering::Equal, |set| set[a].cmp(&set[b]));
             let mut by_key =
-                ranks.iter().enumerate().map(|(key, ranks)| directed(ranks[a].cmp(&ranks[b]), key));
+                ranks.iter().zip(0..).map(|(own, key)| directed(own[a].cmp(&own[b]).then(by_set(key)), key));
             by_key
                 .find(|order| order.is_ne())
                 .unwrap_or_else(|| directed(ages[a].cmp(&ages[b]), self.dividers))
         });
-        let sets =
-            order.chunk_by(|&a, &b| ranks.iter().take(self.dividers).all(|ranks| ranks[a] == ranks[b]));
+        let sets = order.chunk_by(|&a, &b| sets.iter().all(|set| set[a] == set[b]));
         sets.flat_map(|set| set.iter().take(self.offset.saturating_add(self.limit))).copied().collect()
     }
 }

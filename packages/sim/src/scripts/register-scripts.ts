@@ -80,6 +80,8 @@ export const REGISTER_SCRIPTS: Scripts = {
 
   async 'a hole that a restore of all nodes leaves is reported'(world) {
     const { s, client } = await startSerial(world, { node: NO_HEALING });
+    // With every other seed, two backups seem to be later than the writes that follow them.
+    for (const id of world.seed % 2 === 1 ? 'bc' : '') s.machine(id).clock.offsetMs = 8000;
     await s.sleep(3000);
     const backups = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
     const endRefusals = [

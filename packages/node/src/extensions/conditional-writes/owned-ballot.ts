@@ -22,6 +22,7 @@ import {
   toMendlogError,
   type Version,
 } from '@mendlog/core';
+import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 import {
   BatchEvaluation,
   type BatchState,
@@ -274,7 +275,9 @@ export class OwnedBallot {
     const [ports, partition, { checkedRestoreMs, isImported }] = [this.#ports, this.#partition, this.#state];
     const restores = ports.restores();
     const unchecked = restores.filter(({ fromMs }) => fromMs > (checkedRestoreMs ?? 0));
-    const completeToMs = Math.min(...unchecked.flatMap((restore) => restore.completeToMs ?? []));
+    // The backups and the records have their times from different clocks.
+    const completeToMs =
+      Math.min(...unchecked.flatMap((restore) => restore.completeToMs ?? [])) - CLOCKS_APART_MS;
     const toMs = restores.at(-1)?.fromMs;
     if (
       toMs !== undefined &&

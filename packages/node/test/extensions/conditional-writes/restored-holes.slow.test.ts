@@ -1,5 +1,6 @@
 // A serial partition after all nodes are restored from their own backups.
 import { decodePacked, MendlogError } from '@mendlog/core';
+import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { expect, test, vi } from 'vitest';
@@ -10,6 +11,9 @@ const NAMES = ['appended@serial', 'idle@serial', 'holed@serial'] as const;
 test.for([1, 2])(
   'restore of all nodes, %i times: only the partition that lacks a batch reports a loss, unasked and once',
   async (restores) => {
+    // The first writes are older than the backups by more than clocks may differ.
+    const { now } = Date;
+    using earlier = vi.spyOn(Date, 'now').mockImplementation(() => now() - 2 * CLOCKS_APART_MS);
     await using cluster = await BareCluster.start(3);
     const [appended, idle, holed] = NAMES;
     await cluster.withClient(async (client) => {
@@ -19,6 +23,10 @@ test.for([1, 2])(
         for (const n of [4, 5]) if (name !== idle) await client.partition(name).append(n);
     });
     await cluster.converged();
+    await cluster.stopAll();
+    earlier.mockRestore();
+    await cluster.startAll();
+    await cluster.allSeen();
     for (const id of ['n1', 'n2']) await cluster.backUp(id, `backup-${id}`);
     await cluster.withClient(async (client) => {
       for (const n of [6, 7, 8]) await client.partition(appended).append(n);

@@ -15,7 +15,7 @@ import {
   type VersionRange,
   versionAfter,
 } from '@mendlog/core';
-import type { Matcher } from '../matcher/compiled-query.ts';
+import type { CompiledPlan, Matcher } from '../matcher/compiled-query.ts';
 import { planQuery } from '../pipes/plan.ts';
 import { ALL_TIME, type Collected, joinTimes, NO_TIME } from './collector.ts';
 import { collectorFor, planOn, type SearchDefinition } from './compile-search.ts';
@@ -82,12 +82,21 @@ type Segment = FilterPart['segments'][number];
 /** Consecutive segments are filtered together while they have at most this many blocks. */
 const RUN_BLOCKS_MAX = 16;
 
+/**
+ * The plans of the queries that have the values of subqueries. One run of a query passes the same lists to each local
+ * request, and compiling long ones could take all the time that a request has.
+ */
+const plansOfLists = new WeakMap<object, Map<string, CompiledPlan>>();
+
 /** Runs a search on the requested segments of this replica. Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
   ports: FilterPorts,
   { query, goal, parts, lists }: FilterRequest,
 ): SearchSteps<FilterResponse> {
-  const plan = ports.matcher.compilePlan(planQuery(query, { ...parts[0]?.detection, lists }));
+  const compile = () => ports.matcher.compilePlan(planQuery(query, { ...parts[0]?.detection, lists }));
+  const plan = lists
+    ? plansOfLists.getOrInsertComputed(lists, () => new Map()).getOrInsertComputed(query, compile)
+    : compile();
   const collector = collectorFor(goal, plan);
   const outcomes: SegmentOutcome[] = [];
   for (const { partition, detection, segments } of parts) {

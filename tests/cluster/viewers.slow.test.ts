@@ -2,7 +2,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { createClient, type TailedRecord } from '@mendlog/browser';
 import { LIMITS } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
@@ -245,4 +245,21 @@ test('viewers: a page gives up a silent event stream after the announced time', 
   const { port } = server.address() as AddressInfo;
   const events = eventsAt(`http://127.0.0.1:${port}`, {}, new AbortController().signal);
   await expect(events.next()).rejects.toMatchObject({ code: 'CONNECTION_LOST' });
+});
+
+test('viewers: event streams that wait behind another on their connection end with it', async () => {
+  await using cluster = await BareCluster.start(1);
+  const { host, port } = new URL(cluster.urlOf('n1'));
+  const used = async () => {
+    const metrics = await (await fetch(`${cluster.urlOf('n1')}/metrics`)).text();
+    return ['tails', 'openFiles'].map((limit) =>
+      Number(new RegExp(`_used\\{limit="${limit}",node="n1"\\} (\\d+)`).exec(metrics)?.[1]),
+    );
+  };
+  const socket = connect(Number(port), '127.0.0.1').resume();
+  const input = encodeURIComponent('{"partitionId":"scores"}');
+  socket.write(`GET /trpc/records.tail?input=${input} HTTP/1.1\r\nhost: ${host}\r\n\r\n`.repeat(3));
+  await expect.poll(used, PATIENTLY).toEqual([3, 3]);
+  socket.destroy();
+  await expect.poll(used, PATIENTLY).toEqual([0, 0]);
 });

@@ -147,11 +147,8 @@ export class Searches {
     const pool = this.#pool;
     // Route every page by the same name, and so to the same node, which remembers what the search can skip.
     const name = pattern.replace('*', '');
-    const tried: NodeConnection[] = [];
-    const sendTo = (connection: NodeConnection): Promise<Result> => {
+    const sendTo = (connection: NodeConnection, hasOther: () => boolean): Promise<Result> => {
       signal?.throwIfAborted();
-      tried.push(connection);
-      const hasOther = () => !tried.includes(pool.pickOther(name, tried) ?? connection);
       return untilSilent(pool, connection, { signal, hasOther }, (signal) =>
         send(connection.call.search, { signal, timeoutMs: SEARCH_TIMEOUT_MS }),
       );
@@ -166,7 +163,7 @@ export class Searches {
           ),
       );
       await this.#connected;
-      return await onAnyNode(pool.peek(name), () => pool.pickOther(name, tried), sendTo).catch(
+      return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo).catch(
         pool.rejectLater,
       );
     });

@@ -21,7 +21,8 @@ export function subqueryText(reader: PipeReader, start: number, { pipes }: Pipel
       'expected values with a comma between them, or a subquery that ends in | fields name',
     );
   const name = quotedName(reader.isLogsql ? logsqlNameOf(field) : field);
-  // As text, a number keeps its digits, and an array its spelling.
+  // As text, a number keeps its digits, and an array its spelling. The limit leaves room for the empty value, and for
+  // one more that shows that there are too many.
   const listing = `rename ${name} as value | uniq by (value) limit ${QUERY_LIMITS.subqueryValuesMax + 2} | format "<value>" as value`;
   // In LogsQL, one row without the field makes every record without it match. That is rarely meant.
   const nonEmpty = reader.isLogsql ? '' : ' | filter value:!=""';

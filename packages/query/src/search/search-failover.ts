@@ -14,20 +14,27 @@ const ELSEWHERE: ReadonlySet<ErrorCode> = new Set([
   'CLOSED',
 ]);
 
-/** Sends a request to one node after another, each at most once, as long as the failure may be specific to the node. */
+/**
+ * Sends a request to one node after another, each at most once, as long as the failure may be specific to the node.
+ * `hasOther` tells whether a node is left to try.
+ */
 export async function onAnyNode<Node, Result>(
   first: Node,
   pickOther: (tried: readonly Node[]) => Node | undefined,
-  send: (node: Node) => Promise<Result>,
+  send: (node: Node, hasOther: () => boolean) => Promise<Result>,
 ): Promise<Result> {
   const tried: Node[] = [];
+  const untried = (): Node | undefined => {
+    const other = pickOther(tried);
+    return other === undefined || tried.includes(other) ? undefined : other;
+  };
   for (let node = first; ;) {
     tried.push(node);
     try {
-      return await send(node);
+      return await send(node, () => untried() !== undefined);
     } catch (thrown) {
-      const other = ELSEWHERE.has(toMendlogError(thrown).code) ? pickOther(tried) : undefined;
-      if (other === undefined || tried.includes(other)) throw thrown;
+      const other = ELSEWHERE.has(toMendlogError(thrown).code) ? untried() : undefined;
+      if (other === undefined) throw thrown;
       node = other;
     }
   }

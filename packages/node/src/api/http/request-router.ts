@@ -57,8 +57,14 @@ import { refuse } from './rest-responses.ts';
 import type { SpreadPeers } from './spread-viewers.ts';
 import { StreamPings } from './stream-pings.ts';
 import { EVENT_STREAM_HEADERS, serveEvents } from './trpc-events.ts';
-import type { TrpcRequest } from './trpc-request.ts';
-import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.ts';
+import {
+  type Procedures,
+  parseTrpcRequest,
+  retryHeaderOf,
+  serveTrpc,
+  TRPC_PATH,
+  type TrpcRequest,
+} from './trpc-request.ts';
 import { spacedPingMs, type ViewerConnections } from './viewer-connections.ts';
 
 /** What a server serves: the calls of each kind of connection, and the REST routes. */

@@ -69,7 +69,7 @@ function largestPartitions({ store }: SearchSources): string[] {
     .slice(0, PARTITIONS_MAX);
 }
 
-/** One query of each common kind, on the fields of these rows. They differ by `round`, so that they are parsed anew. */
+/** One query of each common kind, on the fields of these rows. Their text varies with `round`, to bypass the parser's cache. */
 function queriesLike(rows: readonly QueryRow[], round: number): string[] {
   const fields = rows.flatMap(Object.entries).filter(([name]) => !name.startsWith('_'));
   const number = quotedName(fields.findLast(([, value]) => typeof value === 'number')?.[0] ?? '_level');

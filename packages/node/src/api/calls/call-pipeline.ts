@@ -6,6 +6,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, type TRPCDefaultErrorShape, TRPCError } from '@trpc/server';
 import { z } from 'zod';
+import type { Turns } from '../../common/in-slices.ts';
 import type { Log } from '../../common/log.ts';
 import type { CallPolicy } from '../../protocol/call-policy.ts';
 import { expectAllowed, type Identity } from '../../protocol/identity.ts';
@@ -55,6 +56,8 @@ export interface CallContext {
   readonly gate: CallGate;
   /** Accounts for the memory of unsent responses. Absent on binary connections, whose transport bounds it. */
   readonly responses?: ResponseSink | undefined;
+  /** Set if the transport would serialize a response with long lists at once (http/stand-ins.ts). */
+  readonly standIns?: { add(turns: Turns, response: object, admit: () => void): Promise<string> };
   /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
   /** Applies backpressure to a tail's pages. Set only on connections that can carry tails. */
@@ -183,13 +186,14 @@ export async function handleAdmitted(
       await declared.guard(valid, (path, input) => invokeHandler(ctx, { path, input, audit: false }, caller));
     const whole = preconditions === undefined ? valid : Object.assign({ preconditions }, valid);
     const response = await invokeHandler(ctx, { path, input: whole, audit: declared.audit }, caller);
-    if (responses !== undefined) {
-      const responseBytes = jsonBytesOf(response);
-      // A mutation has taken effect, so its response is always sent.
-      if (isQuery) responses.expectRoom(responseBytes);
-      responses.charge(responseBytes);
-    }
-    return declared.output === undefined ? response : validateResponse(declared.output, response);
+    const output = declared.output === undefined ? response : validateResponse(declared.output, response);
+    // A WebSocket's charge ends once nothing is queued, so it must not begin before the response is serialized.
+    if (declared.hasLongLists && ctx.standIns !== undefined)
+      return await ctx.standIns.add(ctx.clock, output as object, () =>
+        chargeResponse(ctx, declared, response),
+      );
+    chargeResponse(ctx, declared, response);
+    return output;
   } catch (thrown) {
     // tRPC rejected the request.
     if (thrown instanceof TRPCError) {
@@ -221,6 +225,14 @@ function chargeInput(gate: CallGate, input: unknown): number {
     );
   gate.chargeInput(inputBytes);
   return inputBytes;
+}
+
+/** Throws OVERLOADED, except for a mutation: that has taken effect, so its response is always sent. */
+function chargeResponse({ responses }: CallContext, { type }: Declaration, response: unknown): void {
+  if (responses === undefined) return;
+  const bytes = jsonBytesOf(response);
+  if (type === 'query') responses.expectRoom(bytes);
+  responses.charge(bytes);
 }
 
 /** Parses a call's input with its schema. Throws BAD_REQUEST. */

@@ -23,6 +23,7 @@ import { JsonSocketBuffers } from './json-socket-buffers.ts';
 import { refuseSocket } from './malformed-request.ts';
 import { offHeap } from './off-heap.ts';
 import { type SpreadPeers, spreadViewers } from './spread-viewers.ts';
+import { StandIns } from './stand-ins.ts';
 import { spacedPingMs } from './viewer-connections.ts';
 
 export interface JsonSocketsOptions {
@@ -48,8 +49,10 @@ const MISSED_PINGS_MAX = 2;
  * passes none.
  */
 class TextSocket extends WebSocket {
+  readonly standIns = new StandIns();
+
   override send(data: Parameters<WebSocket['send']>[0]): void {
-    super.send(typeof data === 'string' ? offHeap(data) : data, { binary: false });
+    super.send(typeof data === 'string' ? offHeap(this.standIns.fill(data)) : data, { binary: false });
   }
 }
 
@@ -72,7 +75,7 @@ export class JsonSockets {
       wss: this.#server,
       router: options.router,
       createContext: async (given) => {
-        const context = await options.createContext(given);
+        const context = { ...(await options.createContext(given)), standIns: given.res.standIns };
         return this.#connections.get(given.res)?.contextFor(context) ?? context;
       },
     });

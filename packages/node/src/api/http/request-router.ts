@@ -55,6 +55,7 @@ import { eventStreamSink, HttpResponseAccounts, socketSink } from './response-si
 import { serveRest } from './rest.ts';
 import { refuse } from './rest-responses.ts';
 import type { SpreadPeers } from './spread-viewers.ts';
+import { StandIns } from './stand-ins.ts';
 import { StreamPings } from './stream-pings.ts';
 import { EVENT_STREAM_HEADERS, serveEvents } from './trpc-events.ts';
 import {
@@ -198,7 +199,7 @@ export function createRequestRouter(
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
       return trpcContext(
-        info.type === 'subscription' ? asViewer(context, res) : context,
+        info.type === 'subscription' ? asViewer(context, res) : { ...context, standIns: StandIns.of(res) },
         req,
         info.calls.length,
       );

@@ -1,7 +1,9 @@
 // Large results do not hold the event loop. The tests count the work in each of its turns.
 import type { Client } from '@mendlog/client';
+import type { AppRouter } from '@mendlog/node';
 import { planQuery } from '@mendlog/query';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { createTRPCClient, createWSClient, httpBatchLink, httpBatchStreamLink, wsLink } from '@trpc/client';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { scanThread } from '../../../src/extensions/search/scan-thread.ts';
 
@@ -31,7 +33,7 @@ async function ask(path: string, parameters: Record<string, string>): Promise<st
 }
 
 /** Also returns the most characters that were joined or written as JSON, in one turn of the event loop. */
-async function counted(work: () => Promise<string>): Promise<{ text: string; most: number }> {
+async function counted<Result>(work: () => Promise<Result>): Promise<{ result: Result; most: number }> {
   const [{ stringify }, { join }] = [JSON, Array.prototype];
   let [characters, most] = [0, 0];
   const count = (text: string): string => {
@@ -46,7 +48,7 @@ async function counted(work: () => Promise<string>): Promise<{ text: string; mos
     return count(join.call(this, separator));
   };
   try {
-    return { text: await work(), most };
+    return { result: await work(), most };
   } finally {
     [JSON.stringify, Array.prototype.join] = [stringify, join];
   }
@@ -63,11 +65,42 @@ test.for<[string, Record<string, string>, mark: RegExp, count: number]>([
   ['/trpc/search.rows', { input: '{"partition":"many","q":"* | stats by (id) count() a"}' }, /"a"/g, GROUPS],
 ])('event loop: %s makes a large response in slices (%j)', async ([route, parameters, mark, count]) => {
   const path = route.startsWith('/') ? route : `/select/logsql/${route}`;
-  const { text, most } = await counted(() => ask(path, parameters));
+  const { result: text, most } = await counted(() => ask(path, parameters));
   expect(text.match(mark)?.length).toBe(count);
   expect(text.length).toBeGreaterThan(2_000_000);
   expect(most).toBeLessThan(1_000_000);
 });
+
+test.for(['streamed batch', 'unusual batch', 'WebSocket'] as const)(
+  "event loop: a large response passes tRPC's adapter in slices (%s)",
+  async (way) => {
+    const url = `${cluster.urlOf('n1')}/trpc`;
+    const socket = createWSClient({ url: url.replace('http', 'ws'), lazy: { enabled: true, closeMs: 0 } });
+    const link = {
+      'streamed batch': httpBatchStreamLink({ url }),
+      // A parameter of this name selects the adapter, as does an application that parses the body.
+      'unusual batch': httpBatchLink({ url: `${url}?connectionParams={}` }),
+      WebSocket: wsLink({ client: socket }),
+    }[way];
+    const { rows } = createTRPCClient<AppRouter>({ links: [link] }).search;
+    // These would be changed by a careless replacement of text.
+    const odd = { id: crypto.randomUUID(), text: "$& $' é😀" };
+    await client.partition(`odd-${odd.id}`).append(odd);
+    const large = { partition: 'many', q: '* | stats by (id) count() a | sort by (id)' };
+    const inputs = [large, { partition: `odd-${odd.id}`, q: '* | fields id, text' }, large];
+    const expected = await Promise.all(
+      inputs.map(async (input) => JSON.parse(await ask('/api/query', input))),
+    );
+    const { result, most } = await counted(() => Promise.all(inputs.map((input) => rows.query(input))));
+    await socket.close();
+    expect(result.map(({ rows }) => rows.length)).toEqual([GROUPS, 1, GROUPS]);
+    expect(JSON.stringify(result.map(({ rows }) => rows))).toBe(
+      JSON.stringify(expected.map(({ rows }) => rows)),
+    );
+    expect(result[1]?.rows).toEqual([odd]);
+    expect(most).toBeLessThan(1_000_000);
+  },
+);
 
 test('event loop: a large binary response is encoded and decoded in slices', async () => {
   const { concat } = Buffer;

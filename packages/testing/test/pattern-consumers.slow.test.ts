@@ -58,9 +58,12 @@ function callsOf(client: Client, owner: string) {
   const send = <Result>(how: (calls: NodeCalls['consuming']) => Promise<Result>) =>
     poolOf(client).read('', ({ call }) => how(call.consuming));
   const worker = { name: 'c', owner, from: 'start', patterns: ['e.*'], except: [], concurrency: 1 } as const;
+  let calls = 0;
   return {
-    take: (held: string[] = []) =>
-      send(({ take }) => take.mutate({ ...worker, held, isCaughtUp: true, isNeeded: false })),
+    take: (held: [partition: string, turn: number][] = [], sequence = ++calls) =>
+      send(({ take }) =>
+        take.mutate({ ...worker, leaseMs: 60_000, held, sequence, isCaughtUp: true, isNeeded: false }),
+      ),
     commit: (commit: Parameters<NodeCalls['consuming']['commit']['mutate']>[0]['commits'][number]) =>
       send((calls) => calls.commit.mutate({ name: 'c', owner, commits: [commit] })),
   };
@@ -270,20 +273,71 @@ test('pattern: a worker catches up while another collects records in an open tur
   expect([...first.values, ...second.values]).toEqual([1, 2]);
 });
 
-test('dispatcher: a commit that is sent again does not end a later turn', async () => {
+/** Appends to `e.a`, and resolves to the worker's next turn there. */
+async function nextTurn(client: Client, { take }: ReturnType<typeof callsOf>) {
+  await client.partition('e.a').append('value');
+  const { turns } = await eventually('a turn', take, (response) => response.turns.length > 0);
+  return { partition: 'e.a', generation: turns[0]?.generation ?? '', turn: turns[0]?.turn ?? 0 };
+}
+
+async function restart(cluster: BareCluster, client: Client) {
+  await cluster.stop('n1');
+  await cluster.start('n1');
+  await eventually('the connection', () =>
+    client
+      .partition('e.a')
+      .details()
+      .catch(() => undefined),
+  );
+}
+
+const ENDING = { cursor: { counter: 1, places: [] }, state: 'done', restMs: 0 };
+
+test.for(['the same dispatcher', 'the next dispatcher'])(
+  'dispatcher: a commit that is sent again to %s does not end a later turn',
+  async (which) => {
+    await using cluster = await BareCluster.start(1);
+    const client = cluster.client('n1');
+    const me = callsOf(client, 'me');
+    const last = { ...(await nextTurn(client, me)), ...ENDING };
+    expect(await me.commit(last)).toEqual([true]);
+    const later = await nextTurn(client, me);
+    if (which === 'the next dispatcher') {
+      await restart(cluster, client);
+      await me.take([['e.a', later.turn]]);
+    }
+    expect([await me.commit(last), await me.commit(later)]).toEqual([[false], [true]]);
+  },
+);
+
+test('dispatcher: a call that arrives after its repetition frees no turn', async () => {
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
-  const { take, commit } = callsOf(client, 'me');
-  const nextTurn = async (value: number) => {
-    await client.partition('e.a').append(value);
-    const { turns } = await eventually('a turn', take, (response) => response.turns.length > 0);
-    return { partition: 'e.a', generation: turns[0]?.generation ?? '', turn: turns[0]?.turn };
-  };
-  const last = { ...(await nextTurn(1)), cursor: { counter: 1, places: [] }, state: 'done', restMs: 0 };
-  expect(await commit(last)).toEqual([true]);
-  const later = await nextTurn(2);
-  expect([await commit(last), await commit(later)]).toEqual([[false], [true]]);
+  const me = callsOf(client, 'me');
+  const turn = await nextTurn(client, me);
+  await expect(me.take([], 0)).rejects.toThrow('given up');
+  expect(await me.commit(turn)).toEqual([true]);
 });
+
+test.for(['first', 'last'])(
+  'dispatcher: of two workers that claim a partition from the next one, the later turn keeps it (it calls %s)',
+  async (order) => {
+    await using cluster = await BareCluster.start(1);
+    const client = cluster.client('n1');
+    const [former, current] = [callsOf(client, 'former'), callsOf(client, 'current')];
+    const ended = await nextTurn(client, former);
+    await former.commit({ ...ended, ...ENDING });
+    const running = await nextTurn(client, current);
+    await former.take();
+    await restart(cluster, client);
+    // The former worker repeats a call that it began before its turn ended.
+    const claims = [() => former.take([['e.a', ended.turn]]), () => current.take([['e.a', running.turn]])];
+    for (const claim of order === 'last' ? claims : claims.toReversed()) await claim();
+    expect(await former.take()).toMatchObject({ turns: [] });
+    expect(await current.commit({ ...running, ...ENDING })).toEqual([true]);
+    expect((await nextTurn(client, former)).turn).toBeGreaterThan(running.turn);
+  },
+);
 
 test("dispatcher: a token can neither hold nor commit another's position", async () => {
   await using cluster = await BareCluster.start(1);
@@ -295,7 +349,7 @@ test("dispatcher: a token can neither hold nor commit another's position", async
   await catchUp(service);
   for (const other of [await as('reader', ['e.*']), await as('stranger', ['other'])]) {
     const { take, commit } = callsOf(other, 'other');
-    expect(await take(['e.a'])).toMatchObject({ turns: [], droppedTo: [null] });
+    expect(await take([['e.a', 1]])).toMatchObject({ turns: [], droppedTo: [null] });
     const cursor = { counter: 9, places: [] };
     expect(await commit({ partition: 'e.a', generation: 'pattern', cursor })).toEqual([false]);
   }

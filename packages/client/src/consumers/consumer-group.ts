@@ -21,9 +21,16 @@ interface PendingCommit extends PromiseWithResolvers<boolean> {
 
 /** A turn that the worker has taken ahead, and has no slot for yet. */
 interface Waiting extends Term {
+  readonly turn: number;
   readonly droppedTo: number;
   /** When it is given back. */
   readonly untilMs: number;
+}
+
+interface Running {
+  readonly turn: PartitionTurn;
+  readonly number: number;
+  readonly running: Promise<void>;
 }
 
 /**
@@ -39,11 +46,12 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   readonly #partsOf: (partition: string) => DeliveryParts<Item>;
   readonly #owner: string;
   readonly #ended: LinkedAbort;
-  readonly #turns = new Map<string, { readonly turn: PartitionTurn; readonly running: Promise<void> }>();
+  readonly #turns = new Map<string, Running>();
   /** The partitions that are in a turn or whose handler has failed, and so have attempts to count. */
   readonly #deliveries = new Map<string, BatchDelivery<Item>>();
   readonly #waiting = new Map<string, Waiting>();
   #slotsUsed = 0;
+  #calls = 0;
   /** A moving average of how long a turn has its slot. */
   #slotMs = Number.POSITIVE_INFINITY;
   readonly #commits: PendingCommit[] = [];
@@ -136,8 +144,10 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     const { runtime } = this.pool;
     const expiresMs = runtime.now() + (this.#settings.leaseMs ?? CONSUMER_LEASE_MS);
     this.#giveBack();
-    const running = [...this.#turns].flatMap(([partition, { turn }]) => (turn.isHeld ? partition : []));
-    const held = [...new Set([...running, ...this.#waiting.keys()])];
+    const numbers = new Map<string, number>();
+    for (const [partition, { turn, number }] of this.#turns) if (turn.isHeld) numbers.set(partition, number);
+    for (const [partition, { turn }] of this.#waiting) numbers.set(partition, turn);
+    const held = [...numbers];
     const response = await this.#send({ held }, signal).catch((thrown: unknown) =>
       signal.aborted ? undefined : this.outage.failed(thrown),
     );
@@ -145,7 +155,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     const { turns, droppedTo, refused, isCaughtUp, isNeeded } = response;
     const hasJustCaughtUp = isCaughtUp && !this.#news.isCaughtUp;
     [this.outage.isFailing, this.#news] = [false, { isCaughtUp, isNeeded }];
-    for (const [i, partition] of held.entries()) {
+    for (const [i, [partition]] of held.entries()) {
       const [dropped = null, { turn } = {}] = [droppedTo[i], this.#turns.get(partition)];
       if (dropped !== this.#waiting.get(partition)?.droppedTo) this.#waiting.delete(partition);
       if (turn?.isHeld) turn.polled(dropped);
@@ -162,7 +172,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     return true;
   }
 
-  #send(fields: { readonly held?: string[]; readonly leaves?: boolean }, signal?: AbortSignal) {
+  #send(fields: { readonly held?: [string, number][]; readonly leaves?: boolean }, signal?: AbortSignal) {
     const { consumer: name, patterns, except, start: from, leaseMs } = this.#settings;
     const slots = this.signal.aborted ? 0 : this.#settings.concurrency;
     const concurrency =
@@ -179,7 +189,11 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
       ...this.#news,
       ...fields,
     };
-    return callLeases(this.pool, ({ take }, how) => take.mutate(input, how), signal);
+    return callLeases(
+      this.pool,
+      ({ take }, how) => take.mutate({ ...input, sequence: ++this.#calls }, how),
+      signal,
+    );
   }
 
   async #sendCommits(): Promise<void> {
@@ -218,7 +232,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
         if (!delivery.hasFailed) this.#deliveries.delete(partition);
         if (this.signal.aborted && this.#turns.size === 0) this.#taking.abort();
       });
-    this.#turns.set(partition, { turn, running });
+    this.#turns.set(partition, { turn, number: term.turn, running });
   }
 
   #settingsOf(partition: string): ConsumeSettings {

@@ -15,8 +15,8 @@ export interface Due extends Change {
 
 export interface Hold {
   readonly owner: string;
-  /** Tells this turn from the owner's earlier ones, whose commits may be late. Undefined if another dispatcher began it. */
-  turn: number | undefined;
+  /** Higher than that of the partition's earlier turns, whose commits and claims may be late. */
+  readonly turn: number;
   due: Due;
   /** Whether the last commit has covered all that the replica held. */
   isDone: boolean;
@@ -50,9 +50,11 @@ export class DuePartitions {
     this.due.set(change.partition, { ...merged, trimmedTo, state, sweep, hasDiffered });
   }
 
-  hold(partition: string, owner: string): Hold {
+  /** Begins a turn, or continues one that another dispatcher began and numbered. */
+  hold(partition: string, owner: string, turn: number = this.#turns + 1): Hold {
+    this.#turns = Math.max(this.#turns, turn);
     const due = this.due.get(partition) ?? { ...unknownChange(partition), sweep: 0 };
-    const hold = { owner, turn: ++this.#turns, due, isDone: false, isRevoked: false };
+    const hold = { owner, turn, due, isDone: false, isRevoked: false };
     this.due.delete(partition);
     this.holds.set(partition, hold);
     return hold;

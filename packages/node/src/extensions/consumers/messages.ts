@@ -55,8 +55,13 @@ export const TakeRequest = z.object({
   except: PartitionPatterns,
   /** How many partitions the worker wants to hold. */
   concurrency: z.int().min(0).max(HELD_MAX),
-  /** The partitions at which the worker has a turn. */
-  held: z.array(PartitionId).max(LIMITS.rangesMax).readonly(),
+  /** The partitions at which the worker has a turn, each with that turn's number. */
+  held: z
+    .array(z.tuple([PartitionId, Counter]).readonly())
+    .max(LIMITS.rangesMax)
+    .readonly(),
+  /** Counts the worker's calls. One that it has given up may arrive after the next. */
+  sequence: Counter,
   /** What the last response said, so that this call returns when that changes. */
   isCaughtUp: z.boolean(),
   isNeeded: z.boolean(),
@@ -70,7 +75,7 @@ export interface Turn extends Lease {
   /** The first pages from the cursor, if the backlog is small. They save the worker a subscription. */
   readonly pages?: readonly FollowPage[] | undefined;
   /** The number that its commits carry. */
-  readonly turn: number | undefined;
+  readonly turn: number;
 }
 
 export interface TakeResponse {

@@ -66,7 +66,7 @@ export class PatternConsumers {
       ...given,
       patterns: full(given.patterns),
       except: full(given.except),
-      held: full(given.held),
+      held: given.held.map(([name, turn]) => [prefix + name, turn] as const),
     };
     const { turns, refused, ...news } = await this.#dispatcherOf(given.name, original).take(
       request,

@@ -32,6 +32,8 @@ const TICK_MS = 250;
  */
 const GIVE_WAY_MS = 2 * CONSUMER_LEASE_MS;
 
+const givenUp = (): MendlogError => new MendlogError('UNAVAILABLE', 'the worker has given up this call');
+
 export class PatternDispatcher {
   readonly partitions = new DuePartitions();
   readonly #name: string;
@@ -95,9 +97,10 @@ export class PatternDispatcher {
     try {
       this.#expectOpen();
       const worker = this.#workers.get(request.owner) ?? (await this.#join(request, original));
+      if (request.sequence < worker.request.sequence) throw givenUp();
       [worker.request, worker.caller, worker.seenMs] = [request, original, runtime.now()];
       // A worker makes one call at a time, so what it does not list has not reached it, or was given up.
-      this.partitions.releaseAll(worker.owner, new Set(request.held));
+      this.partitions.releaseAll(worker.owner, new Set(request.held.map(([partition]) => partition)));
       this.wake();
       if (request.leaves) await this.#remove([worker]);
       for (;;) {
@@ -114,8 +117,7 @@ export class PatternDispatcher {
         const timer = runtime.setTimeout(woken.resolve, Math.max(0, deadlineMs - runtime.now()));
         await woken.promise;
         runtime.clearTimeout(timer);
-        if (worker.request !== request || caller.isCancelled)
-          throw new MendlogError('UNAVAILABLE', 'the worker has given up this call');
+        if (worker.request !== request || caller.isCancelled) throw givenUp();
       }
     } finally {
       this.#calls--;
@@ -154,7 +156,7 @@ export class PatternDispatcher {
     if (turns.length < picked.length) this.wake();
     const isCaughtUp =
       request.isCaughtUp || (isReady && !partitions.hasBacklog(sweep, (name) => worker.wants(name)));
-    const droppedTo = request.held.map((partition) => {
+    const droppedTo = request.held.map(([partition]) => {
       const hold = partitions.holds.get(partition);
       return hold?.owner === owner && !hold.isRevoked ? this.#parts.polls.droppedTo(partition) : null;
     });
@@ -202,9 +204,9 @@ export class PatternDispatcher {
       if (known !== undefined) return known;
       const worker = new PatternWorker(request, caller);
       // A worker that holds a partition keeps all others from it, so each claim is checked against the stored position.
-      const claimed = request.held.filter((partition) => worker.sees(partition));
+      const claimed = new Map(request.held.filter(([partition]) => worker.sees(partition)));
       const [positions] = await Promise.all([
-        readPositions(stored, this.#name, claimed, caller),
+        readPositions(stored, this.#name, [...claimed.keys()], caller),
         this.#expectCurrent(),
       ]);
       const { patternWorkersMax: most } = LIMITS;
@@ -214,10 +216,14 @@ export class PatternDispatcher {
       await this.#lease.save([...this.#workers.values(), worker]);
       worker.seenMs = runtime.now();
       this.#workers.set(worker.owner, worker);
-      this.#lease.awaited.delete(worker.owner);
-      for (const { partition, found, refusal } of positions)
-        if (found !== undefined && refusal === undefined && !isHeld(partition, this.#name))
-          this.partitions.hold(partition, worker.owner).turn = undefined;
+      const wasAwaited = this.#lease.awaited.delete(worker.owner);
+      for (const { partition, found, refusal } of positions) {
+        if (found === undefined || refusal !== undefined) continue;
+        // Another worker's call may be older than the end of its turn here, so the later turn has the partition.
+        const [turn = 0, other] = [claimed.get(partition), this.partitions.holds.get(partition)];
+        if (wasAwaited && other !== undefined && other.turn < turn) this.partitions.release(other);
+        if (!isHeld(partition, this.#name)) this.partitions.hold(partition, worker.owner, turn);
+      }
       if (!request.leaves) this.#follow();
       return worker;
     });

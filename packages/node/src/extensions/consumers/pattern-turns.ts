@@ -116,7 +116,7 @@ export async function commitTurns(
 ): Promise<boolean[]> {
   const holds = commits.map(({ partition, turn }) => {
     const hold = partitions?.holds.get(partition);
-    return hold?.owner === owner && (hold.turn ?? turn) === turn ? hold : undefined;
+    return hold?.owner === owner && hold.turn === turn ? hold : undefined;
   });
   const positions = await readPositions(
     stored,

@@ -13,6 +13,7 @@ import { unusablePort } from '@mendlog/node/free-ports';
 import { ifAvailable } from '../common/file-errors.ts';
 import { MAIN } from '../main-file.ts';
 import { controlNodes } from './node-control.ts';
+import { isStoredAsValid } from './stored-tokens.ts';
 
 const HOST = '127.0.0.1';
 const START_TIMEOUT_MS = 20_000;
@@ -131,6 +132,11 @@ export class ClusterProcesses implements AsyncDisposable {
       start: async (node) => {
         if (!this.isRunning(idOf(node))) await this.startNode(idOf(node));
       },
+      confirmsToken: async (id) =>
+        isStoredAsValid(
+          id,
+          NODE_IDS.map((node) => this.dataDirOf(node)),
+        ),
       demo: async () => await this.demoActions?.demo(),
       act: async (action) => await this.demoActions?.act(action),
     };

@@ -12,7 +12,7 @@ import type { CallPolicy } from '../../protocol/call-policy.ts';
 import { expectAllowed, type Identity } from '../../protocol/identity.ts';
 import { type CallerAbandonment, RequestCaller, type TailPacing } from '../../protocol/request-caller.ts';
 import { audited, auditFields, logAudit } from '../access/audit-log.ts';
-import { isNotSynced } from '../access/token-lease.ts';
+import { isNotSynced, lapseFor } from '../access/token-lease.ts';
 import type { CallGate } from '../overload/admission-control.ts';
 import { RejectionDelay } from '../overload/rejection-delay.ts';
 import type { ResponseSink } from '../overload/response-budget.ts';
@@ -122,12 +122,9 @@ export function admit(ctx: CallContext, path: string, policy: CallPolicy): void 
  * revoked, and this process's token lease can lapse.
  */
 function expectStillAdmitted({ identity }: CallContext, policy: CallPolicy): void {
-  if (identity.expectServed === undefined || policy.isProbe) return;
-  try {
-    identity.expectServed();
-  } catch (thrown) {
-    if (policy.needsLease || !isNotSynced(toMendlogError(thrown))) throw thrown;
-  }
+  if (policy.isProbe) return;
+  const lapse = lapseFor(identity);
+  if (lapse !== undefined && policy.needsLease) throw lapse;
 }
 
 const rejectionDelay = new RejectionDelay();

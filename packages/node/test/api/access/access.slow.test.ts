@@ -136,6 +136,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'processes.act': ['operate'],
   'tokens.create': ['any'],
   'tokens.list': ['any'],
+  'tokens.own': ['any'],
   'tokens.revoke': ['any'],
 };
 

@@ -99,6 +99,7 @@ test('tokens: tokenLeaseMs ends data calls and tails without a majority, but not
   await using owner = ownerOf(cluster);
   await owner.partition('news').append(1, { consistency: 'ALL' });
   const { token } = await owner.createToken('reader', { ...READ, observe: true });
+  const { token: blind } = await owner.createToken('blind', READ);
   const url = cluster.urlOf('n3');
   for (const at of [url, leased.url, unleased.url]) await untilStatus(200, at, token);
   const { ended } = await tailOf(url, token);
@@ -110,6 +111,8 @@ test('tokens: tokenLeaseMs ends data calls and tails without a majority, but not
     await untilStatus(503, at, token);
     expect(await statusOf(at, token, read)).toBe(503);
     expect(await statusOf(at, token, '/metrics')).toBe(200);
+    expect(await statusOf(at, token, '/trpc/tokens.own')).toBe(200);
+    expect(await statusOf(at, blind, '/trpc/tokens.own')).toBe(503);
   }
   expect(await statusOf(unleased.url, token, read)).toBe(200);
   expect(await owner.partition('news').read(1, { consistency: 'ONE' })).toMatchObject({ value: 1 });

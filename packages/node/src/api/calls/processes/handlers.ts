@@ -1,6 +1,7 @@
 /** Handlers for process calls, which delegate to the supervisor. */
 import { MendlogError } from '@mendlog/core';
 import type { Handlers } from '../../../protocol/handler-types.ts';
+import { lapseFor } from '../../access/token-lease.ts';
 import type { DemoAction, DemoState, Processes, processes } from './procedures.ts';
 
 /** The process that started the nodes and can kill and restart them. */
@@ -10,6 +11,8 @@ export interface Supervisor {
   kill(node: string): Promise<void>;
   /** Resolves when the node is listening. */
   start(node: string): Promise<void>;
+  /** Whether a majority of the nodes, running or not, have stored the token with this ID as valid. */
+  confirmsToken?(id: string): Promise<boolean>;
   /** Resolves to undefined unless the nodes belong to a demo on temporary data. */
   demo?(): Promise<DemoState | undefined>;
   /** Resolves to a description of the result, or to undefined if there is no such demo. */
@@ -34,7 +37,9 @@ export function processHandlers(supervisor = NO_SUPERVISOR): Handlers<typeof pro
       await supervisor.kill(node);
       return await now();
     },
-    async start({ node }) {
+    async start({ node }, { identity }) {
+      const lapse = lapseFor(identity);
+      if (lapse !== undefined && !(await supervisor.confirmsToken?.(identity.token?.id ?? ''))) throw lapse;
       await supervisor.start(node);
       return await now();
     },

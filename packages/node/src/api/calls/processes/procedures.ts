@@ -49,6 +49,8 @@ export const processes = {
   start: mutation({
     summary: 'Start a stopped node',
     ...OPERATE,
+    // This call restores the majority, so its handler has another way to confirm the token.
+    needsLease: false,
     audit: false,
     input: OneNode,
     output: Processes,

@@ -1,7 +1,7 @@
 /** Handlers for token calls, on nodes and gateways. */
 
 import { MendlogError } from '@mendlog/core';
-import { type Grants, grantBeyond, grantsUnder, type TokenEntry } from '@mendlog/core/cluster';
+import { allowsCluster, type Grants, grantBeyond, grantsUnder, type TokenEntry } from '@mendlog/core/cluster';
 import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '@mendlog/storage/formats';
 import { addToken, revokeToken, type TokenChangesOptions } from '../../../cluster/tokens/create-revoke.ts';
 import { newToken } from '../../../cluster/tokens/token-format.ts';
@@ -11,6 +11,7 @@ import type { TokenSync } from '../../../cluster/tokens/token-sync.ts';
 import type { Handlers } from '../../../protocol/handler-types.ts';
 import type { Identity } from '../../../protocol/identity.ts';
 import type { ClusterAccess } from '../../access/open-or-token-access.ts';
+import { lapseFor } from '../../access/token-lease.ts';
 import type { TokenFacts, tokens } from './procedures.ts';
 
 const OPEN_WARNING =
@@ -78,6 +79,12 @@ export function tokenHandlers(
       if (identity.isLogin) return { tokens: [], granted: identity.grants };
       await tokenSync.refresh();
       return { tokens: store.listed.filter((token) => isOwn(token, identity)).map(describe) };
+    },
+
+    own(_, { identity }) {
+      const lapse = lapseFor(identity);
+      if (lapse !== undefined && !allowsCluster(identity.grants, 'observe')) throw lapse;
+      return { grants: identity.grants, isConfirmed: lapse === undefined };
     },
 
     async revoke({ id }, { identity }) {

@@ -70,6 +70,20 @@ export const tokens = {
     }),
   }),
 
+  own: query({
+    summary: 'Get the permissions of the caller',
+    ...ANY_TOKEN,
+    takesSlot: false,
+    // The console starts with this call, and is needed most when there is no quorum.
+    needsLease: false,
+    input: NoInput,
+    output: z.object({
+      grants: z.object(grantShape),
+      /** False while this process has no token lease, and so serves only the calls that need `observe`. */
+      isConfirmed: z.boolean(),
+    }),
+  }),
+
   revoke: mutation({
     at: 'DELETE /api/tokens/:id',
     summary: 'Revoke a token and all tokens issued from it',

@@ -10,11 +10,17 @@ export interface Failure {
    * Details of the error. For an invalid query, `position` is the 1-based offset of the mistake. For a search that has
    * met lost records, `otherPartitions` are the names and patterns that can still be searched.
    * `hookFailed` means that an application's `authorize` has thrown, which says nothing about the user.
+   * `tokensSynced` is false if the server cannot confirm the token.
    */
   readonly details?:
-    | { readonly position?: unknown; readonly otherPartitions?: unknown; readonly hookFailed?: unknown }
+    | { readonly [Name in 'position' | 'otherPartitions' | 'hookFailed' | 'tokensSynced']?: unknown }
     | undefined;
 }
+
+export const NO_MAJORITY =
+  'This server cannot reach a majority of the nodes, so it cannot check whether your token is still valid.';
+
+export const isUnconfirmed = (failure: Failure | undefined) => failure?.details?.tokensSynced === false;
 
 /** The labels of the forms' inputs, by the names with which the cluster's messages start. */
 const LABELS: readonly (readonly [RegExp, string])[] = Object.entries({
@@ -31,6 +37,7 @@ export function failureOf(thrown: unknown): Failure {
   if (thrown instanceof TRPCClientError) {
     const error: unknown = thrown.data?.mendlog;
     if (isFailure(error)) {
+      if (isUnconfirmed(error)) return { ...error, message: NO_MAJORITY };
       const message = LABELS.reduce((text, [name, label]) => text.replace(name, label), error.message);
       return { ...error, message };
     }

@@ -7,6 +7,7 @@ import './style.css';
 import './search/search.css';
 import './healing/healing.css';
 import { api, type Health, token } from './api.ts';
+import { isUnconfirmed } from './failure.ts';
 import { type Live, pause, useEventValue, useLive } from './live.ts';
 import { lossIn } from './losses.ts';
 import { AccessPage } from './pages/access.tsx';
@@ -16,9 +17,10 @@ import { PartitionPage } from './pages/partition.tsx';
 import { PartitionsPage } from './pages/partitions.tsx';
 import { SearchPage } from './pages/search.tsx';
 import { Button, FailureNote } from './parts/basics.tsx';
+import { NoMajority } from './parts/no-majority.tsx';
 import { OtherConsoles } from './parts/other-consoles.tsx';
 import { SignIn } from './parts/sign-in.tsx';
-import { fetchGrants, GrantsProvider, usePermissions } from './permissions.ts';
+import { StandingProvider, UNCONFIRMED, usePermissions } from './permissions.ts';
 import { badgeOf } from './problems.ts';
 
 /** Returns the current route, parsed from a URL hash of the form `#/page/name?parameters`. */
@@ -65,36 +67,40 @@ interface SessionProps {
 }
 
 function Session({ signOut, refuse }: SessionProps) {
-  const grants = useLive(fetchGrants, 30_000);
+  const own = useLive(() => api.tokens.own.query(), 2000);
   const health = useLive(fetchHealth, 2000);
-  const refusal = [grants.failure, health.failure].find(
+  const refusal = [own.failure, health.failure].find(
     (failure) => failure?.code === 'UNAUTHORIZED' && !failure.details?.hookFailed,
   );
-  const isFirstVisit = token.get() === '' && grants.value === undefined;
+  const isFirstVisit = token.get() === '' && own.value === undefined;
   useEffect(() => refusal && refuse(isFirstVisit ? '' : refusal.message), [refusal]);
   if (refusal) return null;
-  if (grants.value === undefined)
+  const standing = isUnconfirmed(own.failure) ? UNCONFIRMED : own.value;
+  if (standing === undefined)
     return (
       <main>
-        <FailureNote failure={grants.failure} />
-        <p role="status">{grants.failure ? 'Reconnecting automatically…' : 'Connecting…'}</p>
+        <FailureNote failure={own.failure} />
+        <p role="status">{own.failure ? 'Reconnecting automatically…' : 'Connecting…'}</p>
         {signOut}
       </main>
     );
   return (
-    <GrantsProvider value={grants.value}>
+    <StandingProvider value={standing}>
       <Pages health={health} signOut={signOut} />
-    </GrantsProvider>
+    </StandingProvider>
   );
 }
 
 function Pages({ health, signOut }: { health: Live<Health>; signOut: ComponentChildren }) {
-  const isObserver = usePermissions().cluster('observe');
+  const may = usePermissions();
+  const isObserver = may.cluster('observe');
   const { path, parameters } = useRoute();
   const [page = '', name] = path;
   const { value, failure } = health;
   const pages = [...(isObserver ? ['cluster'] : []), 'healing', 'partitions', 'search', 'access'];
   const current = pages.includes(page) ? page : isObserver ? 'cluster' : 'partitions';
+  const isServed = may.isConfirmed || (isObserver && ['cluster', 'healing'].includes(current));
+  const shown = isServed ? current : undefined;
   const badge = value && badgeOf(failure ? undefined : value);
   const losses = value?.losses ?? [];
   const titleOf = (id: string) => id.charAt(0).toUpperCase() + id.slice(1);
@@ -121,19 +127,20 @@ function Pages({ health, signOut }: { health: Live<Health>; signOut: ComponentCh
         <h1 class="unseen">{name ?? titleOf(current)}</h1>
         <FailureNote failure={failure} />
         <OtherConsoles health={value} failure={failure} />
-        {['cluster', 'partitions'].includes(current) && name === undefined && <FirstLog />}
-        {current === 'cluster' && value && <ClusterPage health={value} isStale={failure !== undefined} />}
-        {current === 'healing' && value && (
+        <NoMajority page={current} />
+        {may.isConfirmed && ['cluster', 'partitions'].includes(current) && name === undefined && <FirstLog />}
+        {shown === 'cluster' && value && <ClusterPage health={value} isStale={failure !== undefined} />}
+        {shown === 'healing' && value && (
           <HealingPage health={value} refreshHealth={health.refresh} parameters={parameters} />
         )}
-        {current === 'partitions' &&
+        {shown === 'partitions' &&
           (name === undefined ? (
             <PartitionsPage losses={losses} />
           ) : (
             <PartitionPage key={name} name={name} loss={lossIn(losses, name)} />
           ))}
-        {current === 'search' && <SearchPage parameters={parameters} />}
-        {current === 'access' && <AccessPage />}
+        {shown === 'search' && <SearchPage parameters={parameters} />}
+        {shown === 'access' && <AccessPage />}
       </main>
     </>
   );

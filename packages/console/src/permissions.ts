@@ -1,6 +1,5 @@
-/** The permissions of the current token. The console hides actions that it does not allow. */
+/** What the current token can do now. The console hides the other actions. */
 import {
-  ALL_GRANTS,
   allowsCluster,
   allowsPartition,
   type ClusterOperation,
@@ -9,28 +8,36 @@ import {
 } from '@mendlog/core/cluster';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import { api, token } from './api.ts';
+
+export interface Standing {
+  readonly grants: Grants;
+  /** False while the server cannot reach a majority, and so cannot tell whether the token has been revoked. */
+  readonly isConfirmed: boolean;
+}
 
 export interface Permissions {
   readonly cluster: (operation: ClusterOperation) => boolean;
   readonly partition: (operation: PartitionOperation, name: string) => boolean;
   readonly somePartition: (operation: PartitionOperation) => boolean;
+  /** Whether it can start a node of the demo or of `mendlog dev`, which takes no majority. */
+  readonly startNodes: boolean;
+  readonly isConfirmed: boolean;
 }
 
-const Context = createContext<Grants>({});
-export const GrantsProvider = Context.Provider;
+/** The standing of a token for which the server can do nothing until it reaches a majority. */
+export const UNCONFIRMED: Standing = { grants: {}, isConfirmed: false };
+
+const Context = createContext(UNCONFIRMED);
+export const StandingProvider = Context.Provider;
 
 export function usePermissions(): Permissions {
-  const grants = useContext(Context);
+  const { grants, isConfirmed } = useContext(Context);
+  const usable: Grants = isConfirmed ? grants : { observe: allowsCluster(grants, 'observe') };
   return {
-    cluster: (operation) => allowsCluster(grants, operation),
-    partition: (operation, name) => allowsPartition(grants, operation, name),
-    somePartition: (operation) => (grants[operation] ?? []).length > 0,
+    cluster: (operation) => allowsCluster(usable, operation),
+    partition: (operation, name) => allowsPartition(usable, operation, name),
+    somePartition: (operation) => (usable[operation] ?? []).length > 0,
+    startNodes: allowsCluster(grants, 'operate'),
+    isConfirmed,
   };
-}
-
-/** Fetches the current token's grants. Rejects if a token is required but missing, or if it is expired or revoked. */
-export async function fetchGrants(): Promise<Grants> {
-  const { tokens, granted } = await api.tokens.list.query();
-  return granted ?? tokens.find((one) => one.id === token.id()) ?? ALL_GRANTS;
 }

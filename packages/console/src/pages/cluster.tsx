@@ -33,6 +33,7 @@ export function ClusterPage({ health, isStale }: { health: Health; isStale: bool
   const supervised = useLive(() => api.processes.list.query(), 1000);
   const { found, verdict } = useVerification(health);
   const observations = useObservations();
+  const mayKill = usePermissions().cluster('operate');
   const processes = new Map((supervised.value?.processes ?? []).map((process) => [process.node, process]));
   return (
     <>
@@ -40,10 +41,7 @@ export function ClusterPage({ health, isStale }: { health: Health; isStale: bool
       <Move />
       <Card title={isStale ? 'Nodes, as last seen' : 'Nodes'}>
         <Nodes health={health} history={history} processes={processes} changed={supervised.refresh} />
-        {health.nodes.length === 0 && (
-          <p class="note">This node lists the nodes only while a majority of them can confirm your token.</p>
-        )}
-        {processes.size > 0 && (
+        {processes.size > 0 && mayKill && (
           <p class="hint">
             Kill a node, keep writing, and start it again. <a href="#/healing">Healing</a> shows how it
             catches up.
@@ -72,7 +70,7 @@ interface NodesProps {
 
 function Nodes({ health, history, processes, changed }: NodesProps) {
   const may = usePermissions();
-  const isControlled = processes.size > 0 && may.cluster('operate');
+  const isControlled = processes.size > 0 && may.startNodes;
   return (
     <Table
       head={[

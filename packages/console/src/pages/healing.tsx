@@ -61,7 +61,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
         {may.cluster('observe') && <Network nodes={health.nodes} losses={health.losses ?? []} />}
         <Timeline losses={allLosses} />
       </div>
-      {status?.partitions.some(({ replicas }) => replicas.length > 1) && (
+      {may.isConfirmed && status?.partitions.some(({ replicas }) => replicas.length > 1) && (
         <Trees losses={allLosses} requested={requested} findings={findings} down={down} />
       )}
       {may.cluster('observe') && <Jobs losses={allLosses} pause={pause} />}
@@ -70,7 +70,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
           losses={allLosses}
           status={status}
           findings={findings}
-          compare={(partitionId) => setRequested({ partitionId })}
+          compare={may.isConfirmed ? (partitionId) => setRequested({ partitionId }) : undefined}
         />
       )}
     </>

@@ -10,7 +10,7 @@ interface VerificationTableProps {
   readonly status: ProofStatus;
   readonly findings: Verification['partitions'];
   readonly losses: readonly Loss[];
-  readonly compare: (partitionId: string) => void;
+  readonly compare: ((partitionId: string) => void) | undefined;
 }
 
 export function VerificationTable({
@@ -45,7 +45,7 @@ export function VerificationTable({
                 <LastTime at={scrubbedAt} />
               </td>
               <td class="number">
-                {replicas.length > 1 && !loss && (
+                {compare && replicas.length > 1 && !loss && (
                   <Button
                     label="Show trees"
                     aria-label={`Show trees of ${partitionId}`}

@@ -1,4 +1,6 @@
 /** Numbers and times as people read them. */
+import { OWN_ZONE, offsetMsAt } from './time-zone.ts';
+
 const NUMBER = new Intl.NumberFormat('en');
 const SHORT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 const TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
@@ -9,11 +11,10 @@ export const DAY_MS = 86_400_000;
 export const number = (value: number) => NUMBER.format(value);
 export const short = (value: number) => SHORT.format(value);
 export const time = (at: number | string) => TIME.format(new Date(at));
-export const timeZone = () => TIME.resolvedOptions().timeZone;
 
-/** Formats a time as `2026-11-24 12:00:00.000`, in the viewer's time zone. */
-export function instant(ms: number): string {
-  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+/** Formats a time as `2026-11-24 12:00:00.000`. */
+export function instant(ms: number, zone = OWN_ZONE): string {
+  const local = new Date(ms + offsetMsAt(ms, zone));
   return local.toISOString().replace('T', ' ').slice(0, -1);
 }
 

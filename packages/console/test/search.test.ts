@@ -17,6 +17,7 @@ const HOUR_MS = 3_600_000;
 
 const searchFor = (text: string, fromTime?: number) => ({
   ...parse(text),
+  zone: 'UTC',
   scope: { partition: '*', fromTime },
 });
 const resultOf = (rows: Record<string, unknown>[]) => ({ rows, partitions: [], tookMs: 1 });

@@ -51,7 +51,7 @@ export {
   unknownField,
 } from './pipes/pipeline-fields.ts';
 export { pipelineHints } from './pipes/pipeline-hints.ts';
-export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.ts';
+export { type Plan, type PlanOptions, periodAllowed, planOnCoordinator, planQuery } from './pipes/plan.ts';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.ts';
 export { hasAges } from './pipes/query-time.ts';
 export { subqueryValues } from './pipes/subqueries.ts';
@@ -102,7 +102,7 @@ export {
   splitBlocks,
 } from './search/scan-blocks.ts';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.ts';
-export { timeZoneNamed } from './search/time-zone.ts';
+export { instantOf, offsetAt, timeZoneNamed } from './search/time-zone.ts';
 export { inResultOrder, TopHits } from './search/top-hits.ts';
 export { compareZones, type ZoneComparison } from './search/zone-change.ts';
 export { zoneWarning } from './search/zone-warning.ts';

@@ -11,7 +11,9 @@ import { withoutTrimmed } from '../records/list.ts';
 import { Rows } from '../records/rows.tsx';
 import { scanSource, searchSource } from '../records/sources.ts';
 import { hashOf } from '../search/address.ts';
+import { withDatesIn } from '../search/dates.ts';
 import { QueryFailure, validityOf } from '../search/query-failure.tsx';
+import { OWN_ZONE } from '../time-zone.ts';
 
 const TYPING_MS = 400;
 
@@ -42,9 +44,12 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
   const key = useSettled(typedKey);
   const [epoch, setEpoch] = useState(0);
   const { terms, hint, failure: invalid } = useMemo(() => checkFilter(q), [q]);
+  // A scan knows only when records were written. Until means the time that they state, as on the Search page.
+  const isScan = q === '' && until === undefined;
+  const to = until === undefined ? '' : new Date(until).toISOString();
   const source = useMemo(() => {
-    if (q === '') return scanSource(partition, until);
-    return invalid ? undefined : searchSource({ partition, toTime: until }, q);
+    if (isScan) return scanSource(partition);
+    return invalid ? undefined : searchSource({ partition, toTime: until }, withDatesIn(OWN_ZONE, q));
   }, [partition, q, until, epoch]);
   const isFollowing = until === undefined && !isPaused;
   const feed = useFeed(source, isFollowing);
@@ -54,7 +59,7 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
       title="Records"
       aside={
         <span class="buttons">
-          <a href={hashOf({ partition, query: q })}>Explore</a>
+          <a href={hashOf({ partition, query: q, to })}>Explore</a>
           {until === undefined && (
             <Button label={isPaused ? 'Resume' : 'Pause'} onClick={() => setIsPaused(!isPaused)} />
           )}
@@ -88,6 +93,10 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
         </label>
         <Input label="Key" value={typedKey} change={setTypedKey} />
       </div>
+      <p class="hint">
+        {isScan ? 'Times are when the records were written' : 'Times are those that the records state'}, in{' '}
+        {OWN_ZONE}.
+      </p>
       {key !== '' && key === typedKey && <KeyLookup partition={partition} name={key} />}
       <QueryFailure query={q} failure={failure} />
       {source && (

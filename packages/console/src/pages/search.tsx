@@ -1,13 +1,15 @@
 /** The Search page: a query over partitions and time, with its histogram, fields, rows and patterns. */
 import { toMendlogError } from '@mendlog/core';
+import { timeZoneNamed } from '@mendlog/query';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Failure } from '../failure.ts';
+import { type Failure, isUnconfirmed } from '../failure.ts';
 import { counted } from '../format-numbers-and-times.ts';
 import { Button, Card } from '../parts/basics.tsx';
 import { FirstLog } from '../parts/first-log.tsx';
 import { type Address, addressIn, hashOf, rangeFailure, scopeOf, toggled } from '../search/address.ts';
 import { countBuckets } from '../search/charts/buckets.ts';
 import { Histogram } from '../search/charts/histogram.tsx';
+import { withDatesIn } from '../search/dates.ts';
 import { fieldNames } from '../search/fields.ts';
 import { Help } from '../search/form/help.tsx';
 import { rememberQuery } from '../search/form/recent-queries.ts';
@@ -21,6 +23,7 @@ import { useRows } from '../search/results/use-rows.ts';
 import { otherPartitionsOf, SearchFailure } from '../search/search-failure.tsx';
 import { Sidebar } from '../search/sidebar.tsx';
 import { useQuery } from '../search/use-query.ts';
+import { OWN_ZONE, ZoneProvider } from '../time-zone.ts';
 
 /**
  * While following new records, the histogram is refreshed this often, and the fields and patterns every SUMMARIZE_MS.
@@ -31,14 +34,14 @@ const NO_QUORUM = ['UNAVAILABLE', 'READ_TIMEOUT'];
 
 export function SearchPage({ parameters }: { parameters: string }) {
   const address = useMemo(() => addressIn(parameters), [parameters]);
-  const { partition, query, from, to, consistency, columns } = address;
+  const { partition, query, from, to, zone, consistency, columns } = address;
   const [epoch, setEpoch] = useState(0);
   const reload = () => setEpoch(epoch + 1);
   const { search, invalid } = useMemo(
     () => searchAt(address),
-    [partition, query, from, to, consistency, epoch],
+    [partition, query, from, to, zone, consistency, epoch],
   );
-  useEffect(() => search && rememberQuery(search.text), [search]);
+  useEffect(() => search && rememberQuery(query), [search]);
   const isFollowing = address.follow !== '' && to === '';
   const everyMs = isFollowing ? SUMMARIZE_MS : undefined;
 
@@ -72,7 +75,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
     location.replace(hashOf({ ...address, follow: isOn ? '1' : '', ...(isOn && { to: '' }) }));
   const zoom = (fromMs: number, toMs: number) =>
     go({ from: new Date(fromMs).toISOString(), to: new Date(toMs).toISOString(), follow: '' });
-  const onFilter = (term: string) => search && go({ query: narrowed(search, term) });
+  const onFilter = (term: string) => search && go({ query: narrowed(parse(query), term) });
   const onColumn = (name: string) => go({ columns: toggled(columns, name) });
 
   const views = viewsOf(search);
@@ -82,11 +85,17 @@ export function SearchPage({ parameters }: { parameters: string }) {
       ? `${counted(buckets.value.total, 'record')}, ${counted(rows.value.partitions.length, 'partition')} searched`
       : 'Records';
   return (
-    <>
+    <ZoneProvider value={search?.zone ?? OWN_ZONE}>
       <section class="card">
         <SearchForm address={address} shownFields={names} failure={failure} onSubmit={submit} />
         <QueryFailure query={query} failure={failure} />
         <ConsistencyNote address={address} failure={failure} />
+        {zone !== OWN_ZONE && (
+          <p class="note">
+            Dates and times on this page are in {zone}.{' '}
+            <a href={hashOf({ ...address, zone: OWN_ZONE })}>Use {OWN_ZONE}</a>
+          </p>
+        )}
         <Help address={address} />
       </section>
       {rows.value?.partitions.length === 0 && <FirstLog onArrival={reload} />}
@@ -145,13 +154,14 @@ export function SearchPage({ parameters }: { parameters: string }) {
           </Card>
         </div>
       )}
-    </>
+    </ZoneProvider>
   );
 }
 
 function searchAt(address: Address): { search?: Search; invalid?: Failure } {
   try {
-    const search = { ...parse(address.query), scope: scopeOf(address, Date.now()) };
+    const zone = address.zone === OWN_ZONE ? OWN_ZONE : timeZoneNamed(address.zone).name;
+    const search = { ...parse(withDatesIn(zone, address.query)), zone, scope: scopeOf(address, Date.now()) };
     const invalid = rangeFailure(search.scope);
     return invalid ? { invalid } : { search };
   } catch (thrown) {
@@ -167,8 +177,9 @@ function viewsOf(search: Search | undefined): ReadonlyMap<string, string> {
 
 function ConsistencyNote({ address, failure }: { address: Address; failure: Failure | undefined }) {
   const isOne = address.consistency === 'ONE';
-  // No replica has lost records, so a lower level does not help with those.
-  const lacksQuorum = NO_QUORUM.includes(failure?.code ?? '') && otherPartitionsOf(failure) === undefined;
+  // A lower level helps neither with lost records, which no replica has, nor with a token that cannot be checked.
+  const lacksQuorum =
+    NO_QUORUM.includes(failure?.code ?? '') && !otherPartitionsOf(failure) && !isUnconfirmed(failure);
   if (!isOne && !lacksQuorum) return null;
   return (
     <p class="note">

@@ -5,6 +5,7 @@ import { api } from '../api.ts';
 import { instant } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Button, Dialog, FailureNote } from '../parts/basics.tsx';
+import { useZone } from '../time-zone.ts';
 import { Fields, Stored, Text } from './details.tsx';
 import { type Highlighter, highlighterOf, lineOf, visible } from './highlight.ts';
 import { type Entry, keyOf } from './list.ts';
@@ -59,6 +60,7 @@ interface RowProps extends RowOptions {
 }
 
 function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) {
+  const zone = useZone();
   const [isOpen, setIsOpen] = useState(false);
   const { partitionId, id, version, timeMs, eventTimeMs = timeMs, key } = record;
   const summary = useMemo(() => {
@@ -66,14 +68,15 @@ function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) 
     return (
       <summary>
         <span class="about">
-          <span>{id}</span> <time dateTime={new Date(eventTimeMs).toISOString()}>{instant(eventTimeMs)}</time>{' '}
+          <span>{id}</span>{' '}
+          <time dateTime={new Date(eventTimeMs).toISOString()}>{instant(eventTimeMs, zone)}</time>{' '}
           {key !== undefined && <code>{visible(key)}</code>}
         </span>
         <span class="type">{value.type}</span>
         <Text pieces={lineOf(value.text, fieldsOf(value), highlighter)} />
       </summary>
     );
-  }, [record, highlighter]);
+  }, [record, highlighter, zone]);
   return (
     <li aria-current={isCentre || undefined}>
       <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
@@ -86,7 +89,7 @@ function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) 
               {onSurround && <Button label="Surrounding lines" onClick={() => onSurround(record)} />}
               <span>
                 Version {version} of <a href={`#/partitions/${partitionId}`}>{partitionId}</a>, arrived{' '}
-                {instant(timeMs)}
+                {instant(timeMs, zone)}
               </span>
             </p>
           </div>

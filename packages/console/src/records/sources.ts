@@ -8,13 +8,13 @@ import { positionOf } from './list.ts';
 
 const PAGE = 100;
 
-export function scanSource(partitionId: string, toTime: number | undefined): Source {
+export function scanSource(partitionId: string): Source {
   return {
     partitionId,
     async page({ next, last }) {
       try {
         const to = next ?? last?.version;
-        const page = await api.records.scan.query({ partitionId, reverse: true, limit: PAGE, to, toTime });
+        const page = await api.records.scan.query({ partitionId, reverse: true, limit: PAGE, to });
         return { records: page.records.map((record) => ({ ...record, partitionId })), next: page.next };
       } catch (thrown) {
         // A partition does not exist until its first write.

@@ -2,6 +2,8 @@
 import { UNITS_MS } from '@mendlog/core';
 import { QUERY_LIMITS } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
+import { OWN_ZONE } from '../time-zone.ts';
+import { hasDates, hasLocalBuckets } from './dates.ts';
 
 export interface Address {
   /** The partitions to search: names and `prefix*` patterns, separated by commas. */
@@ -10,6 +12,8 @@ export interface Address {
   /** The start of the time range: an age such as `15m`, an ISO time, or empty. `to` has the same format. */
   readonly from: string;
   readonly to: string;
+  /** The time zone of the query's dates and buckets, and of the times on the page. */
+  readonly zone: string;
   readonly follow: string;
   /** The selected tab: `patterns`, `chart`, or empty for the rows. */
   readonly view: string;
@@ -33,6 +37,7 @@ const DEFAULTS: Omit<Address, 'columns'> = {
   query: '',
   from: '',
   to: '',
+  zone: '',
   follow: '',
   view: '',
   of: '',
@@ -45,13 +50,18 @@ export function addressIn(text: string): Address {
   const given = [...parameters].filter(([name, value]) => value !== '' && Object.hasOwn(DEFAULTS, name));
   return {
     ...DEFAULTS,
+    // A link that a program has built means the same dates as its query does in the API.
+    zone: hasDates(parameters.get('query') ?? '') ? 'UTC' : OWN_ZONE,
     ...Object.fromEntries(given),
     columns: [...new Set(parameters.getAll('column'))].slice(-QUERY_LIMITS.listMax),
   };
 }
 
-export function hashOf({ columns = [], ...address }: Partial<Address>): string {
-  const given = Object.entries(address).filter(
+/** A link names the viewer's zone only if the result depends on it, so that others otherwise see their own times. */
+export function hashOf({ columns = [], zone = OWN_ZONE, ...address }: Partial<Address>): string {
+  const { query = '' } = address;
+  const needsZone = zone !== OWN_ZONE || hasDates(query) || hasLocalBuckets(query);
+  const given = Object.entries({ ...address, ...(needsZone && { zone }) }).filter(
     ([name, value]) => value && value !== Reflect.get(DEFAULTS, name),
   );
   const parameters = new URLSearchParams([...given, ...columns.map((name) => ['column', name])]);

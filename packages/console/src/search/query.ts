@@ -1,11 +1,13 @@
 /** What the page derives from the text of a query. */
 import {
+  ALL_TIME,
   fieldUse,
   hasField,
   highlightTerms,
   keepsRecords,
   type Pipe,
   parsePipeline,
+  periodAllowed,
   planQuery,
   splitPipeline,
   type TextTerm,
@@ -33,6 +35,8 @@ export interface ParsedQuery {
  */
 export interface Search extends ParsedQuery {
   readonly scope: Scope;
+  /** The zone in which its buckets of time start. The dates of its text have been replaced by instants. */
+  readonly zone: string;
 }
 
 /** Parses a query. Throws BAD_REQUEST if it is invalid. */
@@ -49,6 +53,18 @@ export function parse(text: string): ParsedQuery {
     columns: columns ?? (isRecord ? undefined : ['*']),
     isPaged: paging !== undefined,
     isOldestFirst: paging?.isOldestFirst === true,
+  };
+}
+
+/** The times that a search covers, by its time range and its filters on `_time`. An open end is undefined. */
+export function timesOf({ text, scope }: Search, nowMs: number): Pick<Scope, 'fromTime' | 'toTime'> {
+  const window = { fromMs: scope.fromTime ?? ALL_TIME.fromMs, toMs: scope.toTime ?? ALL_TIME.toMs };
+  const { fromMs, toMs } = periodAllowed(text, window, nowMs);
+  // The end of a period is the start of the next.
+  const lastMs = toMs === scope.toTime ? toMs : toMs - 1;
+  return {
+    fromTime: fromMs > 0 ? fromMs : scope.fromTime,
+    toTime: toMs < ALL_TIME.toMs ? lastMs : undefined,
   };
 }
 

@@ -69,6 +69,13 @@ export function planOnCoordinator(
   return { ...planPipeline(pipeline, { ...options, nowMs }), window, nowMs };
 }
 
+/** The part of the window that the query's leading filters allow. It ends at Infinity if it has only a start. */
+export function periodAllowed(text: string, window: TimeWindow, nowMs: number): TimeWindow {
+  const parsed = parsePipeline(text);
+  const { filter } = withFiltersJoined(parsed);
+  return periodOf(filter, windowOfAges(filter, window, parsed.nowMs ?? nowMs), Number.POSITIVE_INFINITY);
+}
+
 function planPipeline(pipeline: Pipeline, options: PlanOptions): Plan {
   const listed = options.lists === undefined ? pipeline : withValues(pipeline, options.lists);
   const { filter, pipes } = withFiltersJoined(

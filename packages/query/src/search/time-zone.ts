@@ -56,6 +56,12 @@ export function instantOf({ changes }: TimeZone, localMs: number): number {
   return localMs;
 }
 
+/** How far the zone's clocks are ahead of UTC at an instant, in milliseconds. */
+export function offsetAt({ changes }: TimeZone, timeMs: number): number {
+  const at = changes.findLastIndex((fromMs, i) => i % 2 === 0 && (i === 0 || fromMs <= timeMs));
+  return changes[at + 1] ?? 0;
+}
+
 function formatIn(timeZone: string): Intl.DateTimeFormat | undefined {
   if (!NAMED.test(timeZone)) return undefined;
   try {
@@ -77,16 +83,16 @@ function changesOf(name: string): number[] {
       'BAD_REQUEST',
       `unknown time zone ${name}: expected one such as Europe/Berlin, UTC or +05:30`,
     );
-  const offsetAt = (timeMs: number): number => offsetIn(format.format(timeMs));
-  const changes = [0, offsetAt(0)];
+  const sample = (timeMs: number): number => offsetIn(format.format(timeMs));
+  const changes = [0, sample(0)];
   for (let timeMs = STEP_MS; timeMs < END_MS; timeMs += STEP_MS) {
-    if (offsetAt(timeMs) === changes.at(-1)) continue;
+    if (sample(timeMs) === changes.at(-1)) continue;
     for (let beforeMs = timeMs - STEP_MS; timeMs - beforeMs > MINUTE_MS;) {
       const middleMs = Math.floor((beforeMs + timeMs) / 2 / MINUTE_MS) * MINUTE_MS;
-      if (offsetAt(middleMs) === changes.at(-1)) beforeMs = middleMs;
+      if (sample(middleMs) === changes.at(-1)) beforeMs = middleMs;
       else timeMs = middleMs;
     }
-    changes.push(timeMs, offsetAt(timeMs));
+    changes.push(timeMs, sample(timeMs));
   }
   return changes;
 }

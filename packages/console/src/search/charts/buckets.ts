@@ -1,8 +1,9 @@
 /** Counts a search's matches by time and level, in about as many buckets as a histogram can show. */
 import { failureOf } from '../../failure.ts';
 import { DAY_MS } from '../../format-numbers-and-times.ts';
+import { offsetMsAt } from '../../time-zone.ts';
 import { LEVELS } from '../cells.ts';
-import type { Search } from '../query.ts';
+import { type Search, timesOf } from '../query.ts';
 import type { RunQuery } from '../use-query.ts';
 
 export interface Buckets {
@@ -48,14 +49,10 @@ const rangeOf = ({ stepMs, groups }: Counts): Range => [
   (groups.at(-1)?.ms ?? 0) + stepMs - 1,
 ];
 
-export async function countBuckets(
-  { scope, selection }: Search,
-  nowMs: number,
-  run: RunQuery,
-): Promise<Buckets> {
-  const { fromTime, toTime } = scope;
-  // Hours and days start in the viewer's time zone.
-  const offsetMs = Math.round(-new Date(toTime ?? nowMs).getTimezoneOffset()) * 60_000;
+export async function countBuckets(search: Search, nowMs: number, run: RunQuery): Promise<Buckets> {
+  const { scope, selection, zone } = search;
+  const { fromTime, toTime } = timesOf(search, nowMs);
+  const offsetMs = offsetMsAt(toTime ?? nowMs, zone);
   const countIn = async (stepMs: number): Promise<Counts> => {
     const q = `${selection} | stats by (_time:${stepMs}ms offset ${offsetMs}ms, _level) count() as count`;
     const groups = (await run({ ...scope, q })).rows.map(({ _time, _level, count }) => ({
@@ -73,8 +70,10 @@ export async function countBuckets(
 
   if (fromTime !== undefined) {
     const counts = await count(stepFor([fromTime, toTime ?? Math.max(nowMs, fromTime + 60_000)]));
-    // Clocks differ, so matches can be later than now.
-    return barsOf(counts, [fromTime, toTime ?? Math.max(nowMs, fromTime, rangeOf(counts)[1])], offsetMs);
+    // Clocks differ, so matches can be later than now, and outside an age such as `_time:5m`.
+    const timesMs = counts.groups.map(({ ms }) => ms);
+    const first = Math.min(fromTime, (timesMs[0] ?? fromTime) + counts.stepMs - 1);
+    return barsOf(counts, [first, Math.max(toTime ?? nowMs, fromTime, timesMs.at(-1) ?? 0)], offsetMs);
   }
   let counts = await count(FIRST_STEP_MS);
   for (;;) {

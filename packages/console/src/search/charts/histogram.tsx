@@ -1,6 +1,7 @@
 /** Matches over time, stacked by level. Click a bar or drag across several to zoom; or use the arrow keys, Shift and Enter. */
 import { useMemo, useState } from 'preact/hooks';
 import { counted, instant, number } from '../../format-numbers-and-times.ts';
+import { useZone } from '../../time-zone.ts';
 import { levelTerm } from '../fields.ts';
 import type { Buckets } from './buckets.ts';
 import type { Drawing } from './series.ts';
@@ -20,6 +21,7 @@ interface HistogramProps {
 
 export function Histogram({ buckets, onZoom, onFilter }: HistogramProps) {
   const { levels = [], startMs = 0, stepMs = 1 } = buckets ?? {};
+  const zone = useZone();
   const bars = levels[0]?.counts.length ?? 0;
   const drawing = useMemo(() => buckets && stacked(buckets), [buckets]);
   const [selection, setSelection] = useState<{ readonly anchor: number; readonly at: number }>();
@@ -31,7 +33,7 @@ export function Histogram({ buckets, onZoom, onFilter }: HistogramProps) {
     setSelection({ anchor: isExtended ? anchor : clamp(bar), at: clamp(bar) });
   const timeOf = (bar: number) => startMs + bar * stepMs;
   const label = (bar: number) =>
-    instant(timeOf(bar)).slice(0, stepMs < 1000 ? undefined : stepMs < 60_000 ? -4 : -7);
+    instant(timeOf(bar), zone).slice(0, stepMs < 1000 ? undefined : stepMs < 60_000 ? -4 : -7);
   const zoom = () => {
     if (sum > 0) onZoom(timeOf(first), timeOf(last + 1) - 1);
     setSelection(undefined);

@@ -3,7 +3,7 @@ import { addedFields, type Pipe, type QueryRow } from '@mendlog/query';
 import { useMemo } from 'preact/hooks';
 import { number } from '../../format-numbers-and-times.ts';
 import { excerpt } from '../../records/highlight.ts';
-import { groupLabel, linesOf, numberIn } from './series.ts';
+import { groupLabel, linesOf, numberIn, type Span } from './series.ts';
 import { TimeChart } from './time-chart.tsx';
 
 const BARS_MAX = 50;
@@ -11,11 +11,12 @@ const BARS_MAX = 50;
 interface StatsChartProps {
   readonly pipes: readonly Pipe[];
   readonly rows: readonly QueryRow[];
+  readonly span: Span | undefined;
   readonly chosen: string;
   readonly onChoose: (name: string) => void;
 }
 
-export function StatsChart({ pipes, rows, chosen, onChoose }: StatsChartProps) {
+export function StatsChart({ pipes, rows, span, chosen, onChoose }: StatsChartProps) {
   const stats = pipes.findLast((pipe) => pipe.kind === 'stats');
   const functions = useMemo(() => {
     if (stats === undefined) return [];
@@ -34,7 +35,7 @@ export function StatsChart({ pipes, rows, chosen, onChoose }: StatsChartProps) {
     // After `top`, `limit` or `filter`, a missing row need not be an empty bucket.
     const isComplete = stats === pipes.at(-1) && stats?.ranked === undefined;
     const empty = isComplete && ['count', 'count_uniq', 'sum'].includes(shown.kind) ? 0 : null;
-    return linesOf(rows, { name: shown.name, keys, stepMs: time.step, empty });
+    return linesOf(rows, { name: shown.name, keys, stepMs: time.step, empty, span });
   }, [rows, shown]);
   if (shown === undefined) return <p class="note">This result has no numbers to draw.</p>;
   const [drawn, groups] = lines ? [lines.series.length, lines.groups] : [BARS_MAX, rows.length];

@@ -5,8 +5,9 @@ import uPlot from 'uplot';
 import type { Drawing } from './series.ts';
 import 'uplot/dist/uPlot.min.css';
 import { DAY_MS, instant, short } from '../../format-numbers-and-times.ts';
+import { OWN_ZONE, useZone } from '../../time-zone.ts';
 
-const [TOP, RIGHT, BOTTOM, LEFT] = [8, 30, 42, 50];
+const [TOP, RIGHT, BOTTOM, LEFT] = [8, 36, 42, 50];
 /** The area inside the axes, for an element that covers it. */
 export const PLOT_INSET = `${TOP}px ${RIGHT}px ${BOTTOM}px ${LEFT}px`;
 const WHOLE_STEPS = Array.from({ length: 15 }, (_, power) =>
@@ -20,13 +21,14 @@ interface TimeChartProps {
 }
 
 export function TimeChart({ height, drawing, children }: TimeChartProps) {
+  const zone = useZone();
   const place = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const element = place.current;
     if (element === null || drawing === undefined) return undefined;
     const size = () => ({ width: element.clientWidth, height });
     const data: uPlot.AlignedData = [drawing.timesMs, ...drawing.series.map(({ values }) => values)];
-    const plot = new uPlot({ ...size(), ...optionsFor(drawing, element) }, data, element);
+    const plot = new uPlot({ ...size(), ...optionsFor(drawing, element, zone) }, data, element);
     const observer = new ResizeObserver(() => plot.width !== element.clientWidth && plot.setSize(size()));
     observer.observe(element);
     const scheme = matchMedia('(prefers-color-scheme: dark)');
@@ -36,7 +38,7 @@ export function TimeChart({ height, drawing, children }: TimeChartProps) {
       observer.disconnect();
       plot.destroy();
     };
-  }, [drawing]);
+  }, [drawing, zone]);
   return (
     <div class="chart" style={{ minHeight: `${height}px` }}>
       <div ref={place} />
@@ -48,6 +50,7 @@ export function TimeChart({ height, drawing, children }: TimeChartProps) {
 function optionsFor(
   { kind, rangeMs, series }: Drawing,
   element: HTMLElement,
+  zone: string,
 ): Omit<uPlot.Options, 'width' | 'height'> {
   // A canvas understands neither variables nor light-dark(), so the element resolves them.
   const resolved = (variable: string) => () => {
@@ -66,6 +69,7 @@ function optionsFor(
   const isWhole = series.every(({ values }) => values.every((value) => Number.isInteger(value ?? 0)));
   return {
     ms: 1,
+    ...(zone !== OWN_ZONE && { tzDate: (ms) => uPlot.tzDate(new Date(ms), zone) }),
     padding: [TOP, RIGHT, 0, 0],
     legend: { show: !paths },
     cursor: { show: !paths, y: false, drag: { x: false } },
@@ -78,7 +82,7 @@ function optionsFor(
         ...axis,
         size: BOTTOM,
         space: 85,
-        values: (_, ticks, _axis, _space, stepMs) => timeLabels(ticks, stepMs),
+        values: (_, ticks, _axis, _space, stepMs) => timeLabels(ticks, stepMs, zone),
       },
       {
         ...axis,
@@ -89,7 +93,7 @@ function optionsFor(
       },
     ],
     series: [
-      { value: (_, ms) => (ms === null ? '--' : instant(ms)) },
+      { value: (_, ms) => (ms === null ? '--' : instant(ms, zone)) },
       ...series.map(({ label, colour }) =>
         paths
           ? { label, paths, width: 0, fill: resolved(colour), points: { show: false } }
@@ -105,8 +109,8 @@ function optionsFor(
 }
 
 /** Formats the ticks of the time axis. The date appears below the first time of each day. */
-function timeLabels(ticksMs: readonly number[], stepMs: number): string[] {
-  const parts = ticksMs.map((ms) => instant(ms).split(' '));
+function timeLabels(ticksMs: readonly number[], stepMs: number, zone: string): string[] {
+  const parts = ticksMs.map((ms) => instant(ms, zone).split(' '));
   return parts.map(([date = '', time = ''], i) => {
     if (stepMs >= DAY_MS) return date;
     const clock = time.slice(0, stepMs < 1000 ? 12 : stepMs < 60_000 ? 8 : 5);

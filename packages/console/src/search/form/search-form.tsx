@@ -2,6 +2,7 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../../failure.ts';
 import { instant } from '../../format-numbers-and-times.ts';
+import { isoIn, useZone } from '../../time-zone.ts';
 import { type Address, timeOf } from '../address.ts';
 import { PartitionPicker } from './partition-picker.tsx';
 import { QueryBox } from './query-box.tsx';
@@ -25,6 +26,7 @@ interface SearchFormProps {
 
 export function SearchForm({ address, shownFields, failure, onSubmit }: SearchFormProps) {
   const { partition, query, from, to } = address;
+  const zone = useZone();
   const [edits, setEdits] = useState<Partial<Address>>({});
   const draft = { ...address, ...edits };
   const edit = (change: Partial<Address>) => setEdits({ ...edits, ...change });
@@ -55,14 +57,14 @@ export function SearchForm({ address, shownFields, failure, onSubmit }: SearchFo
       <label>
         {label}
         <input
-          key={address[end]}
+          key={`${address[end]} ${zone}`}
           type="datetime-local"
           step="1"
           max="9999-12-31T00:00"
-          defaultValue={Number.isNaN(ms) ? '' : instant(ms).replace('.000', '')}
+          defaultValue={Number.isNaN(ms) ? '' : instant(ms, zone).replace('.000', '')}
           onInput={({ currentTarget: { value } }) => {
             setIsCustomChosen(true);
-            edit({ [end]: value && new Date(value).toISOString() });
+            edit({ [end]: value && isoIn(zone, value) });
           }}
         />
       </label>

@@ -12,11 +12,10 @@ import {
   subqueriesIn,
 } from '@mendlog/query';
 import { authorization } from '../../api.ts';
-import { failureOf } from '../../failure.ts';
 import type { Search } from '../query.ts';
 import { PAUSE_FACTOR, type RunQuery } from '../use-query.ts';
 import { FIRST_PAGE_ROWS, firstPage, type RowList } from './row-list.ts';
-import { keyOf, storedRecord } from './stored-record.ts';
+import { keyOf } from './stored-record.ts';
 
 interface Arrival {
   readonly id: number;
@@ -60,7 +59,7 @@ export class Arrivals {
 
   /** Shows the rows until the stream ends or falls behind, and resolves to the last. It can then be called again. */
   async follow(run: RunQuery, signal: AbortSignal, show: (list: RowList) => void): Promise<RowList> {
-    let first = await this.#reload(run);
+    let first = await this.#reload(run, signal);
     let loadedMs = performance.now();
     let delayMsMin = Number.POSITIVE_INFINITY;
     show(this.#above(first));
@@ -70,7 +69,7 @@ export class Arrivals {
       for await (const batch of batchesOf(this.#search, OVERLAP_MS + Math.max(0, awayMs), signal)) {
         this.#add(batch);
         if (performance.now() - loadedMs > Math.max(RELOAD_MS, PAUSE_FACTOR * first.tookMs)) {
-          first = await this.#reload(run);
+          first = await this.#reload(run, signal);
           loadedMs = performance.now();
         }
         show({ ...this.#above(first), isLive: true });
@@ -95,19 +94,13 @@ export class Arrivals {
   }
 
   /** Loads the first page, and forgets the arrivals that are neither on it nor still stored. */
-  async #reload(run: RunQuery): Promise<RowList> {
+  async #reload(run: RunQuery, signal: AbortSignal): Promise<RowList> {
     const first = await firstPage(this.#search, run);
     const listed = new Set(first.rows.map(keyOf));
-    const exists = ({ row }: Arrival) =>
-      listed.has(keyOf(row)) ||
-      storedRecord(row, this.#search.scope).then(
-        ({ deleted }) => !deleted,
-        (thrown) => failureOf(thrown).code !== 'NOT_FOUND',
-      );
-    const arrived = this.#arrived;
-    const found = await Promise.all(arrived.map(exists));
-    const gone = new Set(arrived.filter((_, i) => !found[i]));
-    this.#arrived = this.#arrived.filter((one) => !gone.has(one));
+    const others = this.#arrived.map(({ row }) => keyOf(row)).filter((key) => !listed.has(key));
+    // If the check fails, the next reload repeats it.
+    const removed = new Set(await removedAmong(others, signal).catch(() => []));
+    this.#arrived = this.#arrived.filter(({ row }) => !removed.has(keyOf(row)));
     return first;
   }
 
@@ -119,6 +112,23 @@ export class Arrivals {
   }
 }
 
+async function post(route: string, parameters: Record<string, string>, signal: AbortSignal) {
+  const response = await fetch(new URL(`select/console/${route}`, document.baseURI), {
+    method: 'POST',
+    headers: authorization(),
+    body: new URLSearchParams(parameters),
+    signal,
+  });
+  if (!response.ok || response.body === null) throw new Error(await response.text());
+  return response.body;
+}
+
+async function removedAmong(keys: readonly string[], signal: AbortSignal): Promise<string[]> {
+  if (keys.length === 0) return [];
+  const body = await post('removed', { records: keys.join() }, signal);
+  return (await new Response(body).json()).removed;
+}
+
 async function* batchesOf(
   { text, scope }: Search,
   offsetMs: number,
@@ -128,19 +138,10 @@ async function* batchesOf(
   const watch = () => window.setTimeout(() => silence.abort(), SILENCE_MS_MAX);
   let timer = watch();
   try {
-    const response = await fetch(new URL('select/console/tail', document.baseURI), {
-      method: 'POST',
-      headers: authorization(),
-      body: new URLSearchParams({
-        partition: scope.partition,
-        q: text.trim() || '*',
-        start_offset: `${offsetMs}ms`,
-      }),
-      signal: AbortSignal.any([signal, silence.signal]),
-    });
-    if (!response.ok || response.body === null) throw new Error(await response.text());
+    const parameters = { partition: scope.partition, q: text.trim() || '*', start_offset: `${offsetMs}ms` };
+    const body = await post('tail', parameters, AbortSignal.any([signal, silence.signal]));
     let rest = '';
-    for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
+    for await (const chunk of body.pipeThrough(new TextDecoderStream())) {
       window.clearTimeout(timer);
       const lines = (rest + chunk).split('\n');
       rest = lines.pop() ?? '';

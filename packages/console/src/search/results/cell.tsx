@@ -3,6 +3,7 @@
 import { instant } from '../../format-numbers-and-times.ts';
 import { FieldText } from '../../records/details.tsx';
 import { lineOf } from '../../records/highlight.ts';
+import { useZone } from '../../time-zone.ts';
 import { LEVELS, textOf } from '../cells.ts';
 
 interface CellProps {
@@ -16,6 +17,7 @@ interface CellProps {
  * can give those names to any value.
  */
 export function Cell({ name, value, highlighted }: CellProps) {
+  const zone = useZone();
   const text = textOf(value);
   if (name === '_level' && LEVELS.includes(text)) return <span class={`level ${text}`}>{text}</span>;
   const timeMs = name === '_time' && text.endsWith('Z') ? Date.parse(text) : Number.NaN;
@@ -23,7 +25,7 @@ export function Cell({ name, value, highlighted }: CellProps) {
     return <FieldText name={name} text={text} pieces={lineOf(text, [], () => highlighted)} />;
   return (
     <time dateTime={text} title={text}>
-      {instant(timeMs)}
+      {instant(timeMs, zone)}
     </time>
   );
 }

@@ -4,7 +4,7 @@
  */
 import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
-import { instant, timeZone } from '../../format-numbers-and-times.ts';
+import { instant } from '../../format-numbers-and-times.ts';
 import { Button, FailureNote } from '../../parts/basics.tsx';
 import { VirtualTable } from '../../parts/virtual-table.tsx';
 import { Fields, Stored } from '../../records/details.tsx';
@@ -12,6 +12,7 @@ import { excerpt, type Highlighter, highlighterOf } from '../../records/highligh
 import type { Entry } from '../../records/list.ts';
 import { Surroundings } from '../../records/rows.tsx';
 import { fieldsOf } from '../../records/value.ts';
+import { useZone } from '../../time-zone.ts';
 import { type Scope, toggled } from '../address.ts';
 import { cellOf, isErrorText, textOf } from '../cells.ts';
 import type { Search } from '../query.ts';
@@ -49,7 +50,7 @@ function withoutMarks({ _match, _group, ...row }: QueryRow, i: number, rows: rea
 }
 
 export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: LogTableProps) {
-  const { terms, scope, pipes } = search;
+  const { terms, scope, pipes, zone } = search;
   const hasContext = pipes.some(({ kind }) => kind === 'context');
   const lines = useMemo(
     () => rows.map<Line>(hasContext ? withoutMarks : (row) => ({ row })),
@@ -65,7 +66,7 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
     onOpen();
   };
   const head = [
-    ...[`Time (${timeZone()})`, 'Level', 'Partition'].map((title) => <th>{title}</th>),
+    ...[`Time (${zone})`, 'Level', 'Partition'].map((title) => <th>{title}</th>),
     ...columns.map((name) => (
       <th>
         {excerpt(name)}{' '}
@@ -175,6 +176,7 @@ interface OpenedProps {
 }
 
 function Opened({ row, scope, highlighter, onFilter, onSurround }: OpenedProps) {
+  const zone = useZone();
   const { value: record, failure } = useQuery(() => storedRecord(row, scope), []);
   const fields = useMemo(
     () => fieldsOf({ type: 'object', text: JSON.stringify(Object.fromEntries(ownFields(row))) }),
@@ -191,7 +193,8 @@ function Opened({ row, scope, highlighter, onFilter, onSurround }: OpenedProps) 
             <Button label="Surrounding lines" onClick={() => onSurround(record)} />
             <span>
               Version {record.version}
-              {record.key !== undefined && `, key ${excerpt(record.key)}`}, arrived {instant(record.timeMs)}
+              {record.key !== undefined && `, key ${excerpt(record.key)}`}, arrived{' '}
+              {instant(record.timeMs, zone)}
             </span>
           </p>
         </>

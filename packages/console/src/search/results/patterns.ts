@@ -16,7 +16,7 @@ type Listed = Result & { readonly isComplete: boolean };
  * `new`, `count`, `_level`, `field`, `pattern` and `example`. New ones come first.
  */
 export async function comparePatterns(
-  { scope, selection }: Search,
+  { scope, selection, zone }: Search,
   { fields, nowMs }: { fields: readonly string[]; nowMs: number },
   run: RunQuery,
 ): Promise<Result & { readonly note: string }> {
@@ -53,7 +53,7 @@ export async function comparePatterns(
   const keyOf = ({ field, pattern }: QueryRow) => JSON.stringify([field, pattern]);
   const known = new Set(earlier.rows.map(keyOf));
   const added = current.rows.filter((row) => !known.has(keyOf(row))).map((row) => ({ ...row, new: 'new' }));
-  const [start, end] = [period.fromTime, fromTime].map((ms) => instant(ms).slice(0, -4));
+  const [start, end] = [period.fromTime, fromTime].map((ms) => instant(ms, zone).slice(0, -4));
   const emptiness = known.size === 0 ? ', which has no matching records' : '';
   return {
     ...withNote(`${counted(added.length, 'new pattern')}, compared with ${start} to ${end}${emptiness}.`),

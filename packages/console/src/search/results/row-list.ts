@@ -1,7 +1,6 @@
 /** The rows on screen: consecutive pages of one result. */
-import { withTimesIn } from '@mendlog/query';
-import { timeZone } from '../../format-numbers-and-times.ts';
-import type { Search } from '../query.ts';
+import type { Span } from '../charts/series.ts';
+import { type Search, timesOf } from '../query.ts';
 import type { Result, RunQuery } from '../use-query.ts';
 
 export interface RowList extends Result {
@@ -13,6 +12,8 @@ export interface RowList extends Result {
   readonly isByArrival?: boolean;
   /** Arrivals are being received, and not only found by repeating the search. */
   readonly isLive?: boolean;
+  /** The times that a result of `stats` covers. */
+  readonly span?: Span;
 }
 
 export const FIRST_PAGE_ROWS = 200;
@@ -21,11 +22,13 @@ const LOADED_MAX = 20_000;
 const CHARS_MAX = 32_000_000;
 
 export async function firstPage(search: Search, run: RunQuery): Promise<RowList> {
-  const { scope, text: q, isPaged, pipes } = search;
+  const { scope, text: q, isPaged, pipes, zone } = search;
   if (isPaged) return await run({ ...scope, q, limit: FIRST_PAGE_ROWS });
-  // Only the buckets are local. A date means the same as in the other views.
-  if (pipes.some(({ kind }) => kind === 'stats'))
-    return await run({ ...scope, q: withTimesIn('UTC', q), timeZone: timeZone() });
+  if (pipes.some(({ kind }) => kind === 'stats')) {
+    const nowMs = Date.now();
+    const { fromTime, toTime = fromTime === undefined ? undefined : nowMs } = timesOf(search, nowMs);
+    return { ...(await run({ ...scope, q, timeZone: zone })), span: { fromTime, toTime } };
+  }
   const result = await run({ ...scope, q, limit: PAGE_ROWS + 1 });
   return { ...result, rows: result.rows.slice(0, PAGE_ROWS), isTruncated: result.rows.length > PAGE_ROWS };
 }

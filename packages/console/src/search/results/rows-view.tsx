@@ -34,7 +34,7 @@ export function RowsView({
 }: RowsViewProps) {
   const { search } = table;
   const { value: list, isLoading, loadOlder } = loaded;
-  const { rows = [], partitions = [], next, hasNewer, isTruncated, isLive } = list ?? {};
+  const { rows = [], partitions = [], next, hasNewer, isTruncated, isByArrival, isLive } = list ?? {};
   const { columns, pipes, isOldestFirst } = search;
   const notes = [
     rows.length === 0 &&
@@ -43,8 +43,8 @@ export function RowsView({
         : 'No records match.'),
     next && !hasNewer && `Showing the ${isOldestFirst ? 'oldest' : 'newest'} ${number(rows.length)}.`,
     isTruncated && `Showing only the first ${number(rows.length)}. Narrow the search to see the others.`,
-    isLive && 'The latest arrival is at the top.',
-    isFollowing && !isLive && 'Repeating the search regularly.',
+    isFollowing && (isLive ? 'The latest arrival is at the top.' : 'Repeating the search regularly.'),
+    !isFollowing && isByArrival && 'Paused, in order of arrival.',
   ];
   const body = () => {
     if (columns === undefined) return <LogTable {...table} rows={rows} onOpen={onPause} />;
@@ -52,7 +52,7 @@ export function RowsView({
     if (charted === undefined) return <ResultTable {...result} />;
     return (
       <>
-        <StatsChart pipes={pipes} rows={rows} chosen={charted} onChoose={onChart} />
+        <StatsChart pipes={pipes} rows={rows} span={list?.span} chosen={charted} onChoose={onChart} />
         <p class="buttons">
           <DownloadCsv {...result} />
         </p>

@@ -12,6 +12,7 @@ import { refuse, sendJson } from '../../../api/http/rest-responses.ts';
 import type { SendError, Subtree } from '../../../api/http/routes.ts';
 import { search } from '../procedures.ts';
 import { Parameters } from './parameters.ts';
+import { removedAmong } from './removed.ts';
 import { LogsqlRequest } from './request.ts';
 import { sendRows } from './rows.ts';
 import { hits, statsQuery, statsQueryRange } from './series.ts';
@@ -39,6 +40,7 @@ const LOGSQL_ROUTES = new Map<string, (request: LogsqlRequest) => Promise<unknow
 /** All routes that take parameters, by their paths below `/select/`. */
 const ROUTES = new Map<string, (exchange: Exchange, parameters: Parameters) => Promise<unknown>>([
   ['console/tail', sendArrivals],
+  ['console/removed', removedAmong],
 ]);
 for (const [name, route] of LOGSQL_ROUTES)
   ROUTES.set(`logsql/${name}`, (exchange, parameters) => route(new LogsqlRequest(exchange, parameters)));

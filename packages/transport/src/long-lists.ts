@@ -4,6 +4,7 @@
  */
 
 import { MendlogError } from '@mendlog/core';
+import { inSlices, type Turns } from './in-slices.ts';
 import {
   asBuffer,
   decodeResponse,
@@ -13,11 +14,9 @@ import {
   encodeValue,
   type ResponseMessage,
 } from './messages.ts';
-import type { Runtime } from './runtime.ts';
 
-type Turns = Pick<Runtime, 'nextIteration'>;
-
-const SLICE_BYTES = 128 * 1024;
+/** A response of up to this size is decoded at once. */
+const SHORT_BYTES_MAX = 128 * 1024;
 const ARRAY_16 = 0xdc;
 const ARRAY_32 = 0xdd;
 const MAP_16 = 0xde;
@@ -26,16 +25,8 @@ const HEADER_BYTES = 5;
 
 export async function encodeInSlices(answer: object, turns: Turns): Promise<Encoded> {
   const slices: Uint8Array[] = [];
-  let [parts, bytes]: [Uint8Array[], number] = [[], 0];
-  for (const part of partsOf(answer)) {
-    parts.push(part);
-    bytes += part.length;
-    if (bytes < SLICE_BYTES) continue;
-    slices.push(Buffer.concat(parts));
-    [parts, bytes] = [[], 0];
-    await turns.nextIteration();
-  }
-  return new Encoded([...slices, ...parts]);
+  for await (const parts of inSlices(turns, partsOf(answer))) slices.push(Buffer.concat(parts));
+  return new Encoded(slices);
 }
 
 function* partsOf(answer: object): Generator<Uint8Array> {
@@ -56,7 +47,7 @@ function headerOf(marker: number, count: number): Uint8Array {
 export function decodeInSlices(bytes: Uint8Array, turns: Turns): ResponseMessage {
   // The data follows the header of the message, its id and its kind.
   const at = 2 + encodedBytes(bytes, 1);
-  if (bytes.length <= SLICE_BYTES || bytes[at] !== MAP_32) return decodeResponse(bytes);
+  if (bytes.length <= SHORT_BYTES_MAX || bytes[at] !== MAP_32) return decodeResponse(bytes);
   const head = decodeResponse(Buffer.concat([bytes.subarray(0, at), encodeValue(null)]));
   if (head.type !== 'answer') return decodeResponse(bytes);
   const data = membersOf(asBuffer(bytes.subarray(at)), turns).catch((cause: unknown) => {
@@ -69,24 +60,28 @@ export function decodeInSlices(bytes: Uint8Array, turns: Turns): ResponseMessage
 
 async function membersOf(bytes: Buffer, turns: Turns): Promise<object> {
   let at = HEADER_BYTES;
-  /** Decodes up to `most` values, or as many as fill a slice. */
-  const take = (most: number): unknown[] => {
+  const next = (): Buffer => {
     const start = at;
-    let count = 0;
-    for (; count < most && at - start < SLICE_BYTES; count++) at = endOfValue(bytes, at);
-    return decodeValue(Buffer.concat([headerOf(ARRAY_32, count), bytes.subarray(start, at)])) as unknown[];
+    at = endOfValue(bytes, at);
+    return bytes.subarray(start, at);
   };
+  function* items(): Generator<Buffer> {
+    const count = partCount(bytes, at);
+    at += HEADER_BYTES;
+    for (let i = 0; i < count; i++) yield next();
+  }
   const takeList = async (): Promise<unknown[]> => {
-    const [items, length]: [unknown[], number] = [[], partCount(bytes, at)];
-    for (at += HEADER_BYTES; items.length < length;) {
-      if (items.length > 0) await turns.nextIteration();
-      for (const item of take(length - items.length)) items.push(item);
-    }
-    return items;
+    const list: unknown[] = [];
+    for await (const slice of inSlices(turns, items()))
+      list.push(...(decodeValue(Buffer.concat([headerOf(ARRAY_32, slice.length), ...slice])) as unknown[]));
+    return list;
   };
   const members: [string, unknown][] = [];
   while (2 * members.length < partCount(bytes, 0))
-    members.push([String(take(1)[0]), bytes[at] === ARRAY_32 ? await takeList() : take(1)[0]]);
+    members.push([
+      String(decodeValue(next())),
+      bytes[at] === ARRAY_32 ? await takeList() : decodeValue(next()),
+    ]);
   return Object.fromEntries(members);
 }
 

@@ -9,13 +9,14 @@ const messageOf = async (answer: object, id = 7, turns = turnsOf()) =>
   encodeResponse({ id, type: 'answer', data: await encodeInSlices(answer, turns) });
 const ROWS = Array.from({ length: 20_000 }, (_, n) => ({ n, text: 'é'.repeat(n % 50) }));
 
-test('long lists: both sides return to the event loop after each 128 KiB', async () => {
+test('long lists: both sides return to the event loop after each slice', async () => {
   const [answer, encoding, decoding] = [{ rows: ROWS, next: undefined, none: [] }, turnsOf(), turnsOf()];
   const bytes = await messageOf(answer, 70_000, encoding);
   const { data, ...head } = decodeInSlices(bytes, decoding) as { data: unknown };
   expect([head, await data]).toEqual([{ id: 70_000, type: 'answer' }, answer]);
-  for (const { nextIteration } of [encoding, decoding])
-    expect(nextIteration).toHaveBeenCalledTimes(Math.floor(bytes.length / (128 * 1024)));
+  // A slice has 64 KiB, where each item counts 64 bytes more than its length.
+  const slices = Math.floor((bytes.length + 64 * ROWS.length) / (64 * 1024));
+  for (const { nextIteration } of [encoding, decoding]) expect(nextIteration).toHaveBeenCalledTimes(slices);
 });
 
 test('long lists: any JSON arrives unchanged, whether it is decoded in slices or at once', async () => {

@@ -2,11 +2,11 @@
 
 import { type ErrorShape, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
+import type { Turns } from '@mendlog/transport/in-slices';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, type TRPCDefaultErrorShape, TRPCError } from '@trpc/server';
 import { z } from 'zod';
-import type { Turns } from '../../common/in-slices.ts';
 import type { Log } from '../../common/log.ts';
 import type { CallPolicy } from '../../protocol/call-policy.ts';
 import { expectAllowed, type Identity } from '../../protocol/identity.ts';

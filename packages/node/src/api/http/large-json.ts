@@ -1,7 +1,7 @@
 /** Sends a JSON response that may be too long to serialize at once. */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { inSlices, type Turns } from '../../common/in-slices.ts';
+import { inSlices, type Turns } from '@mendlog/transport/in-slices';
 import { isObject } from '../../common/is-object.ts';
 import type { Exchange } from './log-body.ts';
 import { JSON_TYPE } from './rest-responses.ts';

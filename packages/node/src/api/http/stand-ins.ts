@@ -5,7 +5,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { ServerResponse } from 'node:http';
-import type { Turns } from '../../common/in-slices.ts';
+import type { Turns } from '@mendlog/transport/in-slices';
 import { stringifyInSlices } from './large-json.ts';
 
 const NAME = /"[0-9a-f-]{36}"/g;

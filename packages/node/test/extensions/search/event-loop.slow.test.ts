@@ -113,7 +113,7 @@ test('event loop: a large binary response is encoded and decoded in slices', asy
   });
   const { rows } = await client.query('many', '* | stats by (id) count() a');
   expect(rows).toHaveLength(GROUPS);
-  expect(sizes.filter((size) => size >= 128 * 1024 && size < 129 * 1024).length).toBeGreaterThan(30);
+  expect(sizes.filter((size) => size >= 32 * 1024 && size < 64 * 1024).length).toBeGreaterThan(100);
 });
 
 test('event loop: only large aggregates merge on the other thread, and its failure changes no result', async () => {

@@ -17,9 +17,9 @@ import {
   rowNamesOf,
   splitPipeline,
 } from '@mendlog/query';
+import { listInSlices } from '@mendlog/transport/in-slices';
 import { type CallContext, handleAdmitted } from '../../../api/calls/call-pipeline.ts';
 import type { Exchange } from '../../../api/http/log-body.ts';
-import { listInSlices } from '../../../common/in-slices.ts';
 import { type QueryResult, search } from '../procedures.ts';
 import type { Parameters } from './parameters.ts';
 

@@ -2,10 +2,10 @@
 
 import { MendlogError } from '@mendlog/core';
 import { ALL_RECORDS, fieldUse, logsqlName, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
+import { inSlices } from '@mendlog/transport/in-slices';
 import { stringify } from 'csv-stringify/sync';
 import { withinRateLimit } from '../../../api/calls/json-subscription.ts';
 import { StreamedResponse } from '../../../api/http/streamed-response.ts';
-import { inSlices } from '../../../common/in-slices.ts';
 import { invalid } from './parameters.ts';
 import type { LogsqlRequest, WrittenPipe } from './request.ts';
 import { fieldNames } from './values.ts';

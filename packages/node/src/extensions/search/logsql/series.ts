@@ -11,7 +11,7 @@ import {
   NO_LIMIT,
   quote,
 } from '@mendlog/query';
-import { groupInSlices, listInSlices, sortInSlices } from '../../../common/in-slices.ts';
+import { groupInSlices, listInSlices, sortInSlices } from '@mendlog/transport/in-slices';
 import { invalid, type Parameters } from './parameters.ts';
 import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.ts';
 import { HITS } from './values.ts';

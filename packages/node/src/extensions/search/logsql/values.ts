@@ -1,7 +1,7 @@
 /** The LogsQL routes that list names and values with their counts. A partition is a stream, whose one field is `partition`. */
 
 import { escapeRegex, quote } from '@mendlog/query';
-import { listInSlices, sortInSlices } from '../../../common/in-slices.ts';
+import { listInSlices, sortInSlices } from '@mendlog/transport/in-slices';
 import type { LogsqlRequest } from './request.ts';
 
 interface Counted {

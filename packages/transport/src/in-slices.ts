@@ -1,10 +1,10 @@
 /** Works through long lists without holding the event loop. The work belongs in a lazy iterator, such as `values().map()`. */
 
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { Runtime } from './runtime.ts';
 
 export type Turns = Pick<Runtime, 'nextIteration'>;
 
-/** A slice ends after 1,024 items, or sooner if they have long texts. */
+/** A slice ends after 1,024 items, or sooner if they have long texts or byte arrays. */
 const SLICE_CHARACTERS = 64 * 1024;
 const ITEM_CHARACTERS = 64;
 const SORTED_AT_ONCE = 16 * 1024;
@@ -19,7 +19,8 @@ export async function* inSlices<Item>(
   for (const item of items) {
     const text = textOf(item);
     slice.push(item);
-    characters += ITEM_CHARACTERS + (typeof text === 'string' ? text.length : 0);
+    characters +=
+      ITEM_CHARACTERS + (typeof text === 'string' || text instanceof Uint8Array ? text.length : 0);
     if (characters < SLICE_CHARACTERS) continue;
     yield slice;
     [slice, characters] = [[], 0];

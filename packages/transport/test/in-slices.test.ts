@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { groupInSlices, inSlices, listInSlices, sortInSlices } from '../../src/common/in-slices.ts';
+import { groupInSlices, inSlices, listInSlices, sortInSlices } from '../src/in-slices.ts';
 
 /** Counts the calls of `work` in each turn of the event loop. */
 function counting() {

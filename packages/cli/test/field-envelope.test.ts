@@ -1,10 +1,10 @@
 // The envelope of `--field`, as the CLI writes it and as queries read it.
 import { packItems } from '@mendlog/core';
-import { ALL_TIME, planQuery, prepareSearch, readingOf } from '@mendlog/query';
+import { ALL_TIME, planQuery, readingOf } from '@mendlog/query';
 import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from '../../query/test/column-search.ts';
+import { columnsOf, onColumns, onRows, searchesOf } from '../../query/test/column-search.ts';
 import { lineIn, withFields } from '../src/records/field-envelope.ts';
 
 const LINES = [...ALL_FORMATS, ...TRACES].map(({ line }) => line);
@@ -41,8 +41,7 @@ describe.for(MATCHERS)('added fields ($kind)', ({ matcher }) => {
     'failed OR hostname:* | stats by (host, user) count()',
   ])('column blocks give the same result as rows (%s)', (query) => {
     const [frames, goal] = [framesOf(LINES.map(wrapped)), { kind: 'aggregate', window: ALL_TIME } as const];
-    const search = () =>
-      prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+    const search = () => searchesOf(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
     expect(onColumns(search(), columnsOf(matcher, frames)).answer).toEqual(onRows(search(), frames));
   });
 
@@ -58,7 +57,7 @@ describe.for(MATCHERS)('added fields ($kind)', ({ matcher }) => {
     const goal = { kind: 'aggregate', window: ALL_TIME } as const;
     const search = (text: string) => {
       const query = `${text} | stats by (_version) count()`;
-      return prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+      return searchesOf(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
     };
     const [frames, expected] = [framesOf(LINES.map(wrapped)), onRows(search(filter), framesOf(LINES))];
     expect(onRows(search(`web1 (${filter})`), frames)).toEqual(expected);

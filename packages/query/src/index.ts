@@ -37,7 +37,6 @@ export {
   type Pipeline,
   type QueryRow,
   type StatsFunction,
-  type StatsPipe,
 } from './pipes/pipe.ts';
 export {
   addedFields,

@@ -4,14 +4,16 @@ import type { PackedGroup } from '@mendlog/core';
 import {
   Aggregation,
   ALL_TIME,
-  type Collector,
+  type CompiledPlan,
   type CompiledQuery,
   filterCompressed,
   type Matcher,
   type PartitionSearch,
   planQuery,
+  prepareSearch,
   type Query,
   readingOf,
+  type SearchDefinition,
   type TopHits,
 } from '@mendlog/query';
 
@@ -21,26 +23,36 @@ export function columnsOf(matcher: Matcher, frames: PackedGroup) {
   return { ...columns, places: [[0, frames.ends.length]] };
 }
 
-export function finished({ plan, collected }: Aggregation) {
+type Search = PartitionSearch & { readonly plan: CompiledPlan };
+
+/** Like prepareSearch(), with the plan that finishes an aggregate. */
+export function searchesOf(matcher: Matcher, definition: SearchDefinition) {
+  const plan = matcher.compilePlan(planQuery(definition.query, definition.detection));
+  const start = prepareSearch(matcher, definition);
+  return (goal: SearchDefinition['goal']): Search => ({ ...start(goal), plan });
+}
+
+export function finished({ plan, collector: { collected } }: Pick<Search, 'plan' | 'collector'>) {
   return plan.finish(collected.kind === 'aggregate' && collected.partial ? [collected.partial] : []);
 }
 
-function answerOf(collector: Collector) {
-  if (collector instanceof Aggregation) return finished(collector);
-  return (collector as TopHits).hits.map((hit) => ({
+function answerOf(search: Search) {
+  if (search.collector instanceof Aggregation) return finished(search);
+  return (search.collector as TopHits).hits.map((hit) => ({
     ...hit,
     frame: Buffer.from(hit.frame).toString('latin1'),
   }));
 }
 
-export function onRows({ compiled, collector }: PartitionSearch, frames: PackedGroup) {
+export function onRows(search: Search, frames: PackedGroup) {
+  const { compiled, collector } = search;
   collector.add(frames, compiled.match(frames, { window: collector.goal.window }));
-  return answerOf(collector);
+  return answerOf(search);
 }
 
 /** Each list of places is searched like a block of its own. Also reports how many bytes of the body it has read, and how many records it has rebuilt. Searches with the same `head` share cached streams. */
 export function onColumns(
-  search: PartitionSearch,
+  search: Search,
   { bytes, headBytes, places }: ReturnType<typeof columnsOf>,
   head = bytes.subarray(0, headBytes),
 ) {
@@ -65,7 +77,7 @@ export function onColumns(
   );
   for (;;) {
     const { done, value } = steps.next();
-    if (done) return { answer: value ? answerOf(search.collector) : 'corrupt', ...cost };
+    if (done) return { answer: value ? answerOf(search) : 'corrupt', ...cost };
   }
 }
 

@@ -128,7 +128,7 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
         plan.paging ? page : () => new Aggregation({ kind: 'aggregate', window }, compiledPlan),
       ],
     ] as const) {
-      const search = () => ({ partition: 'p', compiled, collector: collector() });
+      const search = () => ({ partition: 'p', compiled, plan: compiledPlan, collector: collector() });
       const [start, middle] = [Math.min(skipped, frames.length), Math.min(10 * skipped, frames.length)];
       const places = [
         [start, middle],
@@ -141,9 +141,10 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
     const counting = matcher.compilePlan({ ...planQuery('* | stats count() n'), filter: query });
     const counts = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, counting);
     const compiled = counting.on('p', timeZoneNamed());
-    const { rebuilt } = onColumns({ partition: 'p', compiled, collector: counts }, columns);
+    const search = { partition: 'p', compiled, plan: counting, collector: counts };
+    const { rebuilt } = onColumns(search, columns);
     const total = compiledFilter(matcher, query).match(all).positions.length;
-    expect(finished(counts).rows, JSON.stringify(query)).toEqual([{ n: total }]);
+    expect(finished(search).rows, JSON.stringify(query)).toEqual([{ n: total }]);
     decided += Math.max(0, total - rebuilt);
   }
   return decided;

@@ -1,9 +1,9 @@
 // Column blocks: a query decodes only the rows and columns that it needs, and corruption never causes a wrong result.
 import { itemAt, packItems } from '@mendlog/core';
-import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
+import { ALL_TIME, planQuery } from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { columnsOf, onColumns, onRows, searchesOf } from './column-search.ts';
 
 const hash = (n: number) => Math.imul(n + 1, 0x9e3779b1) >>> 0;
 const eventOf = (n: number) => ({
@@ -60,7 +60,7 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
       limit === undefined
         ? ({ kind: 'aggregate', window: ALL_TIME } as const)
         : ({ kind: 'hits', window: ALL_TIME, limit } as const);
-    return prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+    return searchesOf(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
   };
 
   test.for(Object.entries(FORMATS))('a query reads and rebuilds only what it needs (%s)', ([, lineOf]) => {

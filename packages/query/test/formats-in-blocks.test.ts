@@ -2,12 +2,12 @@
 // never exclude a match.
 import { readFileSync } from 'node:fs';
 import { candidatesFor, packItems } from '@mendlog/core';
-import { ALL_TIME, planQuery, prepareSearch, timeZoneNamed } from '@mendlog/query';
+import { ALL_TIME, planQuery, timeZoneNamed } from '@mendlog/query';
 import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { columnsOf, onColumns, onRows, searchesOf } from './column-search.ts';
 import { runnerOf } from './run-plan.ts';
 
 const GUIDE = readFileSync(new URL('../../../docs/incident.md', import.meta.url), 'utf8');
@@ -28,8 +28,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
 
   function compare(query: string, lines: string[]) {
     const [frames, goal] = [framesOf(lines), { kind: 'aggregate', window: ALL_TIME } as const];
-    const search = () =>
-      prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+    const search = () => searchesOf(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
     const result = onColumns(search(), columnsOf(matcher, frames));
     expect(result.answer, query).toEqual(onRows(search(), frames));
     return result;

@@ -30,6 +30,7 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
       const search = () => ({
         partition: 'p',
         compiled: plan.on('p', readingOf(options)),
+        plan,
         collector: new Aggregation({ kind: 'aggregate', window: ALL_TIME }, plan),
       });
       expect(onColumns(search(), columns).answer, query).toEqual(onRows(search(), frames));

@@ -1,18 +1,18 @@
 // A repeated key has its last value, in records and in column blocks. JSON.parse() is the oracle.
 import { inspect } from 'node:util';
 import { candidatesFor, packItems } from '@mendlog/core';
-import { ALL_TIME, prepareSearch } from '@mendlog/query';
+import { ALL_TIME } from '@mendlog/query';
 import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { joined, of, quoted } from './arbitraries.ts';
-import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { columnsOf, onColumns, onRows, searchesOf } from './column-search.ts';
 import { ENVELOPES } from './envelopes.ts';
 import { runnerOf } from './run-plan.ts';
 
-type SearchGoal = Parameters<typeof prepareSearch>[1]['goal'];
+type SearchGoal = Parameters<typeof searchesOf>[1]['goal'];
 
 const OPTIONS = { seed: SEED, numRuns: scaled(12), endOnFailure: true };
 const STAMP = '2026-12-28T14:01:02Z';
@@ -79,7 +79,7 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
     ];
     return (query: string) => {
       const [goal, detection] = [AGGREGATE, { name: 'p' }];
-      const start = prepareSearch(matcher, { partition: 'p', query, goal, detection });
+      const start = searchesOf(matcher, { partition: 'p', query, goal, detection });
       const answer = onRows(start(goal), frames);
       expect(onColumns(start(goal), columns).answer, query).toEqual(answer);
       const { compiled } = start(goal);

@@ -40,11 +40,12 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     const search = () => ({
       partition: 'p',
       compiled: plan.on('p', timeZoneNamed()),
+      plan,
       collector: new Aggregation({ kind: 'aggregate', window: planned.window }, plan),
     });
     const own = search();
     expect(onColumns(search(), columnsOf(matcher, frames)).answer).toEqual(onRows(own, frames));
-    return finished(own.collector).rows;
+    return finished(own).rows;
   }
 
   test.each([

@@ -43,7 +43,7 @@ export function runnerOf(matcher: Matcher) {
     }
     const { rows, warnings } = plan.paging
       ? { rows: compiled.rows(packItems('p', hits), timeZoneNamed(zone)).rows, warnings: [] }
-      : finished(aggregation);
+      : finished({ plan: compiled, collector: aggregation });
     return { rows, warnings };
   };
   return run;

@@ -47,6 +47,7 @@ describe.each(MATCHERS)('time fallback ($kind)', ({ matcher }) => {
     const search = () => ({
       partition: 'p',
       compiled: plan.on('p', timeZoneNamed()),
+      plan,
       collector: new Aggregation({ kind: 'aggregate', window: ALL_TIME }, plan),
     });
     expect(onRows(search(), frames)).toMatchObject(expected);

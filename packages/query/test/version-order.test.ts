@@ -1,11 +1,11 @@
 // Sorts, minimums, maximums and comparisons put versions in the order of compareVersions().
 import { compareVersions, formatVersion, originFromBits, packItems } from '@mendlog/core';
-import { ALL_TIME, prepareSearch } from '@mendlog/query';
+import { ALL_TIME } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED } from '@mendlog/test-support/seed';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { columnsOf, onColumns, onRows } from './column-search.ts';
+import { columnsOf, onColumns, onRows, searchesOf } from './column-search.ts';
 
 const version = fc.record({
   counter: fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 3000 }), fc.maxSafeNat()),
@@ -22,7 +22,7 @@ test.for(MATCHERS)('versions: are in version order ($kind)', async ({ matcher })
       );
       const expectRows = (query: string, rows: unknown[]) => {
         const goal = { kind: 'aggregate', window: ALL_TIME } as const;
-        const start = prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } });
+        const start = searchesOf(matcher, { partition: 'p', query, goal, detection: { name: 'p' } });
         expect(onRows(start(goal), frames), query).toMatchObject({ rows });
         expect(onColumns(start(goal), columnsOf(matcher, frames)).answer, query).toMatchObject({ rows });
       };

@@ -26,7 +26,7 @@ const NEWLINE = 10;
 
 export class Aggregation implements Collector {
   readonly goal: AggregateGoal;
-  readonly plan: CompiledPlan;
+  readonly #plan: CompiledPlan;
   readonly #partials: Uint8Array[] = [];
   #bytes = 0;
   #merging: Promise<void> | undefined;
@@ -34,11 +34,11 @@ export class Aggregation implements Collector {
 
   constructor(goal: AggregateGoal, plan: CompiledPlan) {
     this.goal = goal;
-    this.plan = plan;
+    this.#plan = plan;
   }
 
   get collected(): Collected {
-    if (!this.plan.mergeInThread && this.#partials.length > 1 && this.#bytes > PENDING_BYTES_MIN)
+    if (!this.#plan.mergeInThread && this.#partials.length > 1 && this.#bytes > PENDING_BYTES_MIN)
       this.#compact();
     // Concatenated partial results are themselves a valid partial result.
     return {
@@ -48,7 +48,7 @@ export class Aggregation implements Collector {
   }
 
   compacted(): Promise<void> | undefined {
-    if (!this.plan.mergeInThread || this.#bytes <= PENDING_BYTES_MIN) return undefined;
+    if (!this.#plan.mergeInThread || this.#bytes <= PENDING_BYTES_MIN) return undefined;
     return this.#merged().then(() => {
       if (this.#partials.length > 1) this.#compact();
       return this.#merged();
@@ -58,7 +58,7 @@ export class Aggregation implements Collector {
   /** Runs the remaining pipes. It awaits `pace` between the slices of its work. */
   async finishInSlices(pace: () => Promise<void> | undefined): Promise<QueryRows> {
     await this.#merged();
-    const { merge, mergeInThread = merge } = this.plan;
+    const { merge, mergeInThread = merge } = this.#plan;
     const text = await (this.#bytes > SLICE_BYTES ? mergeInThread : merge)(this.#partials, true);
     const lines: ResultLine[] = [];
     for (let [start, end] = [0, 0]; start < text.length; start = end) {
@@ -70,7 +70,7 @@ export class Aggregation implements Collector {
   }
 
   fork(): Collector {
-    return new Aggregation(this.goal, this.plan);
+    return new Aggregation(this.goal, this.#plan);
   }
 
   wants({ times }: Extent): boolean {
@@ -94,7 +94,7 @@ export class Aggregation implements Collector {
   }
 
   #compact(): void {
-    const [{ merge, mergeInThread }, count, bytes] = [this.plan, this.#partials.length, this.#bytes];
+    const [{ merge, mergeInThread }, count, bytes] = [this.#plan, this.#partials.length, this.#bytes];
     const replace = (merged: Uint8Array): void => {
       this.#partials.splice(0, count, merged);
       this.#bytes += merged.length - bytes;

@@ -15,8 +15,7 @@ import {
   type VersionRange,
   versionAfter,
 } from '@mendlog/core';
-import type { CompiledPlan, Matcher } from '../matcher/compiled-query.ts';
-import { planQuery } from '../pipes/plan.ts';
+import type { CompiledPlan } from '../matcher/compiled-query.ts';
 import { ALL_TIME, type Collected, joinTimes, NO_TIME } from './collector.ts';
 import { collectorFor, planOn, type SearchDefinition } from './compile-search.ts';
 import { filterCompressed, withTimesOf } from './filter-compressed.ts';
@@ -71,7 +70,8 @@ export interface FilterResponse {
 
 export interface FilterPorts {
   readonly store: Pick<Store, 'readRange' | 'scanRange' | 'compressedWithin' | 'rows'>;
-  readonly matcher: Matcher;
+  /** The request's query, compiled. */
+  readonly plan: CompiledPlan;
   readonly scannerFor: (text: Pick<SearchDefinition, 'query' | 'detection'>) => ColumnScanner;
   /** Whether to respond now, and leave the remaining segments to another request. */
   readonly isTimeUp: () => boolean;
@@ -82,28 +82,18 @@ type Segment = FilterPart['segments'][number];
 /** Consecutive segments are filtered together while they have at most this many blocks. */
 const RUN_BLOCKS_MAX = 16;
 
-/**
- * The plans of the queries that have the values of subqueries. One run of a query passes the same lists to each local
- * request, and compiling long ones could take all the time that a request has.
- */
-const plansOfLists = new WeakMap<object, Map<string, CompiledPlan>>();
-
 /** Runs a search on the requested segments of this replica. Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
   ports: FilterPorts,
   { query, goal, parts, lists }: FilterRequest,
 ): SearchSteps<FilterResponse> {
-  const compile = () => ports.matcher.compilePlan(planQuery(query, { ...parts[0]?.detection, lists }));
-  const plan = lists
-    ? plansOfLists.getOrInsertComputed(lists, () => new Map()).getOrInsertComputed(query, compile)
-    : compile();
-  const collector = collectorFor(goal, plan);
+  const collector = collectorFor(goal, ports.plan);
   const outcomes: SegmentOutcome[] = [];
   for (const { partition, detection, segments } of parts) {
     const scanner = ports.scannerFor({ query, detection: { ...detection, lists } });
     const done = yield* filterPart(
       { ...ports, scanner },
-      { partition, compiled: planOn(plan, detection), collector },
+      { partition, compiled: planOn(ports.plan, detection), collector },
       segments,
     );
     outcomes.push(...done);

@@ -6,7 +6,7 @@
 
 import { type ErrorCode, forEachConcurrently, LIMITS, MendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
-import { type FilterRequest, type FilterResponse, SEARCH_RULES } from '@mendlog/query';
+import { type CompiledPlan, type FilterRequest, type FilterResponse, SEARCH_RULES } from '@mendlog/query';
 import type { CallOptions } from '@mendlog/transport/calls';
 import { forwardedFor } from '../../../protocol/request-caller.ts';
 import { callHedged } from '../../../quorum/hedged-calls.ts';
@@ -34,15 +34,17 @@ const QUERY_ERRORS: ReadonlySet<ErrorCode> = new Set(['BAD_REQUEST', 'TOO_LARGE'
 export class FilterDispatch {
   readonly #parts: SearchParts;
   readonly #request: SearchRequest;
+  readonly #plan: CompiledPlan;
   /**
    * Replicas that failed, or responded later than a replica asked after them. They are asked last for the rest of the
    * search.
    */
   readonly #slow = new Set<string>();
 
-  constructor(parts: SearchParts, request: SearchRequest) {
+  constructor(parts: SearchParts, request: SearchRequest, plan: CompiledPlan) {
     this.#parts = parts;
     this.#request = request;
+    this.#plan = plan;
   }
 
   /**
@@ -150,7 +152,8 @@ export class FilterDispatch {
 
   async #send(node: string, request: FilterRequest, options: CallOptions): Promise<FilterResponse> {
     const { peers, replicaFilter } = this.#parts;
-    if (node === peers.self) return await replicaFilter.filter(request, this.#request.caller);
+    if (node === peers.self)
+      return await replicaFilter.filter(request, this.#request.caller, { plan: this.#plan });
     const { peer } = peers.connectionTo(node).call;
     const response = await peer.filterParts.query({ ...request, rules: SEARCH_RULES }, options);
     if (response.rules === SEARCH_RULES) return response;

@@ -4,12 +4,14 @@ import { type CompressedRange, LIMITS, MendlogError, type VersionRange } from '@
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import {
   type ColumnScanner,
+  type CompiledPlan,
   type FilterRequest,
   type FilterResponse,
   filterCompressed,
   filterSegments,
   type Matcher,
   type PartitionSearch,
+  planQuery,
   type SearchDefinition,
   type SearchSteps,
   scanColumns,
@@ -98,28 +100,34 @@ export class ReplicaFilter {
    * Filters the requested segments in this node's store, starting no further one after `durationMs`. Rejects with
    * BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT.
    */
-  filter(request: FilterRequest, caller: Caller, durationMs = LOCAL_REQUEST_MS): Promise<FilterResponse> {
-    const { runtime, store, matcher } = this.#options;
+  filter(
+    request: FilterRequest,
+    caller: Caller,
+    { plan, durationMs = LOCAL_REQUEST_MS }: { readonly plan: CompiledPlan; readonly durationMs?: number },
+  ): Promise<FilterResponse> {
+    const { runtime, store } = this.#options;
     const endMs = runtime.now() + durationMs;
     const work = filterSegments(
-      {
-        store,
-        matcher,
-        scannerFor: (text) => this.#scannerFor(text),
-        isTimeUp: () => runtime.now() >= endMs,
-      },
+      { store, plan, scannerFor: (text) => this.#scannerFor(text), isTimeUp: () => runtime.now() >= endMs },
       request,
     );
     return this.#run(work, caller);
   }
 
-  filterForPeer(
+  async filterForPeer(
     request: FilterRequest | { readonly rules: number },
     caller: Caller,
   ): Promise<FilterResponse> {
-    const durationMs = Math.min(PEER_REQUEST_MS, this.#options.readTimeoutMs / 4);
-    if ('parts' in request) return this.filter(request, caller, durationMs);
-    throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
+    if (!('parts' in request))
+      throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
+    const [{ matcher, readTimeoutMs }, { query, parts, lists }] = [this.#options, request];
+    // Compiling the values of subqueries can take a slice, and must not use up the request's time.
+    await this.turn(caller);
+    const plan = matcher.compilePlan(planQuery(query, { ...parts[0]?.detection, lists }));
+    return await this.filter(request, caller, {
+      plan,
+      durationMs: Math.min(PEER_REQUEST_MS, readTimeoutMs / 4),
+    });
   }
 
   /** Returns the compressed ranges of a span, or none unless this node's records match the span's digest. */

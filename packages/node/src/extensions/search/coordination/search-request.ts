@@ -1,13 +1,6 @@
-/** A search request as its coordinator sees it, and the compilation of its query for each partition. */
+/** A search request as its coordinator sees it. */
 
-import {
-  type Collector,
-  type CompiledQuery,
-  type Detection,
-  type Matcher,
-  type PlanOptions,
-  planQuery,
-} from '@mendlog/query';
+import type { Collector, Detection, PlanOptions } from '@mendlog/query';
 import type { RequestedLevel } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import type { PartitionReadings } from './partition-readings.ts';
@@ -33,13 +26,4 @@ interface QueryContext {
 export function detectionOn(partition: string, { options, readings, shownName }: QueryContext): Detection {
   const { timeZone, logFormat } = readings.of(partition);
   return { name: shownName(partition), partitionZone: timeZone, ...(logFormat && { logFormat }), ...options };
-}
-
-/** Compiles the request's query, and returns a function that specializes it for a partition. Throws BAD_REQUEST. */
-export function compilerOf(
-  matcher: Matcher,
-  { query, detection }: SearchRequest,
-): (partition: string) => CompiledQuery {
-  const plan = matcher.compilePlan(planQuery(query, detection.options));
-  return (partition) => plan.on(detection.shownName(partition), detection.readings.compiled(partition));
 }

@@ -46,13 +46,14 @@ import {
   NO_TIME,
   type Outline,
   type OutlineRequest,
+  planQuery,
   TopHits,
   wantsOldestFirst,
 } from '@mendlog/query';
 import { FilterDispatch } from './filter-dispatch.ts';
 import { MergedReads } from './merged-reads.ts';
 import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.ts';
-import { compilerOf, detectionOn, type SearchRequest } from './search-request.ts';
+import { detectionOn, type SearchRequest } from './search-request.ts';
 import { changedMeanwhile, type Ends, type SearchSnapshots, trimmedBetween } from './search-snapshots.ts';
 
 interface Span extends Row {
@@ -93,8 +94,10 @@ export class SearchRun {
   constructor(parts: SearchParts, request: SearchRequest) {
     this.#parts = parts;
     this.#request = request;
-    this.#compiledFor = compilerOf(parts.matcher, request);
-    this.#dispatch = new FilterDispatch(parts, request);
+    const { options, shownName, readings } = request.detection;
+    const plan = parts.matcher.compilePlan(planQuery(request.query, options));
+    this.#compiledFor = (partition) => plan.on(shownName(partition), readings.compiled(partition));
+    this.#dispatch = new FilterDispatch(parts, request, plan);
     this.#merged = new MergedReads(parts, request, this.#compiledFor);
   }
 

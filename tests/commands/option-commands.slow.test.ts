@@ -72,6 +72,39 @@ test('partitions: update asks before it deletes records, or makes a rule start o
     expect(await update(line), line).toMatchObject({ status: 0 });
 }, 120_000);
 
+test('consumers: those that retention would overtake are named before, and those that it has afterwards', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const { token } = await client.createToken('admin', { administer: ['*'] });
+  const run = (line: string, env = {}) =>
+    runMendlog([...line.split(' '), '--cluster', cluster.urlOf('n1')], { env });
+  const warned = async (line: string) => (await run(line)).stderr.match(/consumer \w+ of api .*? records?/g);
+  await client.createPartition('api', { waitFor: 'archive' });
+  for (const name of ['archive', 'billing']) await client.consumers.reset('api', name, { to: 'start' });
+  await client.partition('api').appendAll([1, 2, 3, 4]);
+  await client.consumers.reset('api', 'mailer', { to: 'end' });
+  const behind = (name: string, records: number) =>
+    `consumer ${name} of api is behind, and may miss up to ${records} records`;
+  expect(await warned('partitions update api --max-records 1')).toEqual([behind('billing', 3)]);
+  expect(await warned('partitions update api --max-records 1 --no-wait-for')).toEqual([
+    behind('archive', 3),
+    behind('billing', 3),
+  ]);
+  expect(await warned('retention set api --max-age 1ms')).toEqual([behind('billing', 4)]);
+
+  const blind = await run('partitions update api --max-age 30d', { MENDLOG_TOKEN: token });
+  expect(blind).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^.*Any records older than 30d .* cannot be counted/),
+  });
+
+  await client.consumers.remove('api', 'archive');
+  await client.partition('api').trim(3);
+  expect(await warned('consumers')).toEqual(['consumer billing of api has missed up to 3 records']);
+  await run('consumers reset api billing --to start');
+  expect(await warned('consumers')).toBeNull();
+}, 120_000);
+
 test('import: fails if a purge fence excludes records, but not if it excludes only a purged tombstone', async () => {
   await using cluster = await BareCluster.start(1);
   const run = (...args: string[]) => runMendlog([...args, '--cluster', cluster.urlOf('n1')]);

@@ -14,6 +14,11 @@ async function caughtUp(log: Partition<unknown>, name: string, options: ConsumeO
   return handled;
 }
 
+const missed = async (cluster: BareCluster) =>
+  (await cluster.client('n1').consumers.list()).flatMap(({ name, missed }) =>
+    missed ? `${name} ${missed}` : [],
+  );
+
 test('consume: a gap rejects each run, until onGap accepts it', async () => {
   await using cluster = await BareCluster.start(1);
   const log = cluster.client('n1').partition('orders');
@@ -27,8 +32,15 @@ test('consume: a gap rejects each run, until onGap accepts it', async () => {
       details: { from: 2, to: 3 },
     });
   expect(await caughtUp(log, 'new')).toEqual([4]);
+  for (const [name, to] of [
+    ['from-start', 'start'],
+    ['from-time', new Date(0)],
+  ] as const)
+    await cluster.client('n1').consumers.reset('orders', name, { to });
+  expect(await missed(cluster)).toEqual(['billing 2']);
   expect(await caughtUp(log, 'billing', { onGap() {} })).toEqual([4]);
   expect(await caughtUp(log, 'billing')).toEqual([]);
+  expect(await missed(cluster)).toEqual([]);
 });
 
 test('consume: a trim of handled records is no gap, although overwritten keys left holes', async () => {
@@ -51,6 +63,7 @@ test('consume: a drop is no gap', async () => {
   await log.append(2);
   await log.drop();
   await log.append(3);
+  expect(await missed(cluster)).toEqual([]);
   expect(await caughtUp(log, 'billing')).toEqual([3]);
 });
 

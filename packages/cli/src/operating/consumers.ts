@@ -1,9 +1,11 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
 
 import type { Client, Consumer } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { consumersOvertaken, type PlannedDeletion } from '@mendlog/core/extensions';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
 import { requirePartition } from '../connection/require-partition.ts';
+import { counted } from '../terminal/format-numbers.ts';
 import { say } from '../terminal/standard-error.ts';
 import { printRows } from '../terminal/table.ts';
 
@@ -27,6 +29,11 @@ export async function runList(
   if (partition !== undefined && consumers.length === 0)
     await requirePartition(cluster.client.partition(partition), signal);
   printRows(consumers, COLUMNS, options);
+  for (const { partition, name, missed } of consumers)
+    if (missed !== undefined)
+      say(
+        `warning: consumer ${name} of ${partition} has missed up to ${counted(missed, 'record')}, removed by retention or a trim. To continue after the gap, run: mendlog consumers reset ${partition} ${name} --to start`,
+      );
 }
 
 export async function runReset(
@@ -85,6 +92,27 @@ export async function warnIfUnknown(
   const known = await client.consumers.list({ partition, signal }).catch(() => undefined);
   if (known?.some((consumer) => consumer.name === name) === false)
     say(`warning: ${partition} has no consumer ${name} yet`);
+}
+
+/** Names the consumers that may miss records if retention makes these deletions, which are given by partition. */
+export async function warnIfOvertaken(
+  client: Client,
+  deletions: ReadonlyMap<string, PlannedDeletion>,
+  signal: AbortSignal,
+): Promise<void> {
+  const affected = [...deletions].filter(([, { deletedRecords }]) => deletedRecords > 0);
+  if (affected.length === 0) return;
+  const only = affected.length === 1 ? affected[0]?.[0] : undefined;
+  // Retention must remain changeable while the consumers' own partition is unavailable.
+  const consumers = await client.consumers.list({ partition: only, signal }).catch((thrown: unknown) => {
+    signal.throwIfAborted();
+    say(`warning: it is unknown whether a consumer will miss records: ${toMendlogError(thrown).message}`);
+    return [];
+  });
+  const byPartition = Map.groupBy(consumers, ({ partition }) => partition);
+  for (const [partition, deletion] of affected)
+    for (const { name, missed } of consumersOvertaken(byPartition.get(partition) ?? [], deletion))
+      say(`The consumer ${name} of ${partition} is behind, and may miss up to ${counted(missed, 'record')}.`);
 }
 
 export async function runRemove(

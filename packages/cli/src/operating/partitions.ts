@@ -82,7 +82,8 @@ export async function runUpdate(
     maxBytes: patched(maxBytes),
   };
   const before = await requirePartition(partition, signal);
-  if (!(await isLimitChangeConfirmed(cluster.client, [before, retention], options, signal))) return;
+  const awaited = { ...before, waitFor: (waitFor ?? before.waitFor) || undefined };
+  if (!(await isLimitChangeConfirmed(cluster.client, [awaited, retention], options, signal))) return;
   const details = await partition.update({
     consistency: patched(consistency),
     waitFor: patched(waitFor),

@@ -1,7 +1,7 @@
 /** `mendlog retention` lists retention rules. A rule or a partition's limits change after showing what that deletes. */
 
 import { bytesCodec, type Client, type PartitionDetails } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import {
   hasLimits,
   type LimitPatch,
@@ -16,6 +16,7 @@ import { expectConfirmation } from '../terminal/confirm-prompt.ts';
 import { bytesInWords, counted } from '../terminal/format-numbers.ts';
 import { say } from '../terminal/standard-error.ts';
 import { type Columns, printRows, sizeCell } from '../terminal/table.ts';
+import { warnIfOvertaken } from './consumers.ts';
 
 export interface RuleCommandOptions extends ClusterOptions {
   readonly maxAge?: number;
@@ -63,7 +64,10 @@ export async function runSet(
     throw new MendlogError('BAD_REQUEST', 'specify a limit, such as --max-age 14d or --max-total 50G');
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const { retention } = cluster.client;
-  printPreview(await retention.preview(pattern, { ...limits, signal }), options);
+  await printPreview(cluster.client, await retention.preview(pattern, { ...limits, signal }), {
+    ...options,
+    signal,
+  });
   say(`From then on, the rule for ${pattern} deletes ${limitsInWords(limits)}.`);
   say(
     pattern.endsWith('*')
@@ -101,7 +105,7 @@ export async function runRemove(
     say(
       `Without this rule, a broader one applies: ${ruleFor(others, pattern)?.pattern ?? 'one outside your prefix'}. It then covers:`,
     );
-    printPreview(preview, options);
+    await printPreview(cluster.client, preview, { ...options, signal });
   } else say('Removing this rule deletes nothing.');
   if (!(await isConfirmed({ yes: !isTakenOver, ...options }, signal))) return;
   await retention.remove(pattern, { signal });
@@ -118,15 +122,19 @@ export async function isLimitChangeConfirmed(
   options: Pick<RuleCommandOptions, 'dryRun' | 'yes'>,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { name, records } = details;
-  const { stopped, started, mayHaveRule, deleted, isHarmless } = await limitChangeOf(details, patch, {
-    rules: () => client.retention.list({ signal }),
-    tokens: () => client.tokens({ signal }),
-    async firstId(maxAgeMs) {
-      const range = { fromTimeMs: maxAgeMs && Math.max(0, Date.now() - maxAgeMs), limit: 1, signal };
-      return (await Array.fromAsync(client.partition(name, { codec: bytesCodec }).scan(range)))[0]?.id;
+  const { name, records, waitFor } = details;
+  const { stopped, started, mayHaveRule, deleted, uncounted, isHarmless } = await limitChangeOf(
+    details,
+    patch,
+    {
+      rules: () => client.retention.list({ signal }),
+      tokens: () => client.tokens({ signal }),
+      async firstId(maxAgeMs) {
+        const range = { fromTimeMs: maxAgeMs && Math.max(0, Date.now() - maxAgeMs), limit: 1, signal };
+        return (await Array.fromAsync(client.partition(name, { codec: bytesCodec }).scan(range)))[0]?.id;
+      },
     },
-  });
+  );
   signal.throwIfAborted();
   if (stopped)
     say(
@@ -141,10 +149,20 @@ export async function isLimitChangeConfirmed(
     say(
       `Of ${counted(records, 'record')} in ${name}, up to about ${deleted} will be permanently deleted now.`,
     );
+  if (uncounted)
+    say(
+      `Any records older than ${durationText(uncounted.maxAgeMs)} will be permanently deleted now. They cannot be counted: ${toMendlogError(uncounted.cause).message}`,
+    );
+  const deletion = { records, deletedRecords: uncounted ? records : deleted, waitFor };
+  await warnIfOvertaken(client, new Map([[name, deletion]]), signal);
   return await isConfirmed({ yes: isHarmless, ...options }, signal);
 }
 
-function printPreview({ total, partitions, unreachable }: RetentionPreview, options: ClusterOptions): void {
+async function printPreview(
+  client: Client,
+  { total, partitions, unreachable }: RetentionPreview,
+  options: ClusterOptions & { readonly signal: AbortSignal },
+): Promise<void> {
   if (partitions.length > 0) printRows(partitions, PREVIEW_COLUMNS, options);
   if (unreachable !== undefined)
     say(`${unreachable.join(', ')} cannot be reached: records that only they hold are not counted.`);
@@ -154,6 +172,7 @@ function printPreview({ total, partitions, unreachable }: RetentionPreview, opti
       ? `Of ${scope}, none will be deleted now.`
       : `Of ${scope}, ${total.deletedRecords} (${bytesInWords(total.deletedBytes)}) will be permanently deleted now.`,
   );
+  await warnIfOvertaken(client, new Map(partitions.map((one) => [one.partitionId, one])), options.signal);
 }
 
 function limitsInWords({ maxAgeMs, maxTotalBytes }: Omit<RetentionRule, 'pattern'>): string {

@@ -20,6 +20,8 @@ export interface Consumer {
   readonly position: number;
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   readonly lag?: number | undefined;
+  /** An upper bound on the records that were trimmed before a stopped consumer handled them. Absent if there are none. */
+  readonly missed?: number | undefined;
   /**
    * The IDs of the tokens that may run the consumer, as set by `restrict()`. Absent if it is not restricted.
    */

@@ -98,12 +98,14 @@ export {
   expectNotBallots,
   holdsBallots,
   holdsUsedKeys,
+  INTERNAL_PREFIX,
   isInternalPartition,
   usedKeysOf,
 } from './internal-partitions.ts';
 export { type ExpirySources, expiryOf } from './key-expiry.ts';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.ts';
 export { areRulesHidden, type LimitPatch, limitChangeOf } from './retention/limit-change.ts';
+export { consumersOvertaken, type PlannedDeletion } from './retention/overtaken-consumers.ts';
 export { RetentionPass } from './retention/retention-pass.ts';
 export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.ts';
 export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.ts';

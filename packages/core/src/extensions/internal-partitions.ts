@@ -4,6 +4,8 @@ import { companionOf, isSerialPartition } from '../record/partition-name.ts';
 import { CONSUMERS_PARTITION } from './consumers/consumer-names.ts';
 import { IDEMPOTENCY_PARTITION } from './idempotency-keys.ts';
 
+/** Names that begin with this are reserved. */
+export const INTERNAL_PREFIX = '__mendlog.';
 /** Holds the registers of all serial partitions in store format 14. */
 export const BALLOTS_PARTITION = '__mendlog.ballots';
 const BALLOTS = namesOfKind(BALLOTS_PARTITION);

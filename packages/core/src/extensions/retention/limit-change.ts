@@ -28,8 +28,10 @@ export interface LimitChange {
   readonly started: RetentionRule | undefined;
   /** A rule that the caller cannot see may start to apply. */
   readonly mayHaveRule: boolean;
-  /** About how many records are deleted at once, at most. */
+  /** About how many records are deleted at once, at most, apart from the `uncounted` ones. */
   readonly deleted: number;
+  /** Set if the records beyond this age cannot be counted, as without the permission to read. Any may be deleted. */
+  readonly uncounted?: { readonly maxAgeMs: number; readonly cause: unknown };
   /** Whether the change has none of these effects. */
   readonly isHarmless: boolean;
 }
@@ -48,9 +50,10 @@ export async function limitChangeOf(
   const [stopped, started] = hasOwn ? [before === undefined ? rule : undefined] : [undefined, rule];
   const isLastRemoved = rule === undefined && before !== undefined && !hasOwn;
   const mayHaveRule = isLastRemoved && areRulesHidden(await sources.tokens());
-  const deleted = await recordsBeyond(partition, hasOwn ? patch : { maxAgeMs: rule?.maxAgeMs }, sources);
-  const isHarmless = (stopped ?? started) === undefined && !mayHaveRule && deleted === 0;
-  return { stopped, started, mayHaveRule, deleted, isHarmless };
+  const beyond = await recordsBeyond(partition, hasOwn ? patch : { maxAgeMs: rule?.maxAgeMs }, sources);
+  const isHarmless =
+    (stopped ?? started) === undefined && !mayHaveRule && beyond.deleted === 0 && !beyond.uncounted;
+  return { stopped, started, mayHaveRule, ...beyond, isHarmless };
 }
 
 /** A token with a prefix is not shown the broader rules outside it, and lists only tokens with a prefix. */
@@ -62,14 +65,14 @@ async function recordsBeyond(
   { records, bytes, head }: LimitedPartition,
   { maxAgeMs, maxRecords, maxBytes }: LimitPatch,
   { firstId }: LimitSources,
-): Promise<number> {
-  const byAge = !maxAgeMs
-    ? 0
-    : await Promise.all([firstId(), firstId(maxAgeMs)]).then(
-        ([oldest = head + 1, kept = head + 1]) => kept - oldest,
-        // Without the permission to read, or with a corrupt record, any of them may be too old.
-        () => records,
-      );
+): Promise<Pick<LimitChange, 'deleted' | 'uncounted'>> {
   const bySize = bytes > (maxBytes ?? bytes) ? Math.ceil(records * (1 - (maxBytes ?? 0) / bytes)) : 0;
-  return Math.min(records, Math.max(byAge, bySize, records - (maxRecords ?? records)));
+  const deleted = Math.max(bySize, records - (maxRecords ?? records));
+  if (!maxAgeMs || deleted === records) return { deleted };
+  try {
+    const [oldest = head + 1, kept = head + 1] = await Promise.all([firstId(), firstId(maxAgeMs)]);
+    return { deleted: Math.min(records, Math.max(deleted, kept - oldest)) };
+  } catch (cause) {
+    return { deleted, uncounted: { maxAgeMs, cause } };
+  }
 }

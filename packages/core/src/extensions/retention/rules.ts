@@ -4,13 +4,13 @@ import { LIMITS } from '../../common/limits.ts';
 import { MendlogError } from '../../errors/mendlog-error.ts';
 import type { RetentionRule, RuleLimits } from '../../ports/stored/catalog.ts';
 import { covers } from '../../record/partition-name.ts';
+import { INTERNAL_PREFIX } from '../internal-partitions.ts';
 
 /**
  * The name of the catalog entry that holds all retention rules. With one entry, no node can learn a broad rule without
  * the exceptions that were made before it.
  */
 export const RULES_ENTRY = '__mendlog.retention';
-const INTERNAL_PREFIX = '__mendlog.';
 
 /** The rule with the partition's exact name, or else with the longest matching prefix. */
 export function ruleFor(rules: readonly RetentionRule[], partition: string): RetentionRule | undefined {

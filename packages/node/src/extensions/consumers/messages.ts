@@ -128,6 +128,8 @@ export const ConsumerState = z.object({
   position: Counter,
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   lag: Counter.optional(),
+  /** An upper bound on the records that were trimmed before a stopped consumer handled them. Absent if there are none. */
+  missed: Counter.optional(),
   /** The IDs of the only tokens that may run the consumer. Absent unless it is restricted. */
   tokens: TokenIds.optional(),
 });

@@ -31,6 +31,11 @@ export function leaseOf(progress: Progress, ignoresTime: boolean, droppedTo: num
   };
 }
 
+/** The size of the gap that a reader would meet on resuming. Records that a drop has removed are no gap. */
+export function missedOf({ cursor, droppedTo }: Lease, trimmedTo: number): number {
+  return cursor.trimmedTo === undefined ? 0 : Math.max(0, trimmedTo - Math.max(passedTo(cursor), droppedTo));
+}
+
 export function committed(cursor: Cursor): Pick<Progress, 'cursor' | 'position'> {
   return { cursor, position: passedTo(cursor) };
 }

@@ -24,7 +24,7 @@ import type { ConsumerState, RenewRequest } from './messages.ts';
 import { partitionHeads } from './partition-heads.ts';
 import { PatternConsumers } from './pattern-consumers.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
-import { committed, isAhead, type Lease, leaseOf, refusalOf } from './positions.ts';
+import { committed, isAhead, type Lease, leaseOf, missedOf, refusalOf } from './positions.ts';
 import { ReplicaStores } from './replica-stores.ts';
 
 export interface ConsumerRegistryOptions
@@ -221,22 +221,28 @@ export class ConsumerRegistry {
       found.map(([id]) => id),
       caller,
     );
-    const named = found.map(([id, progress], i) => {
-      const tokens = restrictions[i];
+    const partitions = [...new Set(found.map(([id]) => partitionOf(id)))];
+    const heads = await partitionHeads(this.#options, partitions, caller);
+    return found.map(([id, progress], i) => {
       const [partitionId = '', name = ''] = id.split('/');
+      const [tokens, known, isActive] = [
+        restrictions[i],
+        heads.get(partitionId),
+        this.#isActive(id, progress),
+      ];
+      const { position } = progress;
+      const lease = leaseOf(progress, false, this.polls.droppedTo(partitionId));
+      // An active consumer may have handled more than it has committed, and learns of a gap by itself.
+      const missed = isActive ? 0 : missedOf(lease, known?.trimmedTo ?? 0);
       return {
         partitionId,
         name,
-        isActive: this.#isActive(id, progress),
-        position: progress.position,
+        isActive,
+        position,
         ...(tokens && { tokens }),
+        lag: known && Math.max(0, known.head - Math.max(position, known.trimmedTo)),
+        ...(missed > 0 && { missed }),
       };
-    });
-    const partitions = [...new Set(named.map(({ partitionId }) => partitionId))];
-    const heads = await partitionHeads(this.#options, partitions, caller);
-    return named.map((state) => {
-      const known = heads.get(state.partitionId);
-      return { ...state, lag: known && Math.max(0, known.head - Math.max(state.position, known.trimmedTo)) };
     });
   }
 

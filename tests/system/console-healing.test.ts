@@ -63,6 +63,21 @@ async function expectAccessibleOnPhoneToo(page: Page): Promise<void> {
 }
 
 describe('healing page', { timeout: 120_000 }, () => {
+  test('a leaf of a tree lists all its differing records', async () => {
+    await using cluster = await startCluster();
+    await write(cluster, 10, 'ALL');
+    await loseWrites(cluster, 300);
+    await cluster.restart('node3');
+    await using page = await openPage(browser, `${cluster.urls[0]}/#/healing`);
+    await page.getByText(/node3 lacks 300 records\. The comparison/).waitFor();
+    await page
+      .getByRole('button', { name: /^Ids 0–249: differs/ })
+      .first()
+      .click();
+    await heading(page, '239 differing records');
+    expect(await page.locator('.versions code').last().textContent()).toBe('249');
+  });
+
   test('by keyboard, a difference is followed down to its records, and then repaired', async () => {
     await using cluster = await startCluster();
     await write(cluster, 3000);

@@ -158,7 +158,8 @@ export const MerkleTreePairShape = z.object({
   missingOnNode2: z.int(),
   isExact: z.boolean(),
   /**
-   * The first 100 differing records. If `missingOn` is absent, both replicas have the version, with different contents.
+   * The first 100 differing records, or up to 1,000 of a single leaf. If `missingOn` is absent, both replicas have the
+   * version, with different contents.
    */
   records: z.array(z.object({ version: VersionText, missingOn: NodeId.optional() })),
   /** The size of the digests and record hashes that were compared, for the replica that supplied more. */

@@ -73,14 +73,19 @@ export function TreePairView(subject: Pick<TreePair, 'partitionId' | 'node1' | '
   );
 }
 
-function Records({ trees: { records, missingOnNode1, missingOnNode2 } }: { trees: TreePair }) {
-  const isCut = records.length < missingOnNode1 + missingOnNode2;
+function Records({ trees: { records, missingOnNode1, missingOnNode2, levels } }: { trees: TreePair }) {
+  // A record with different contents counts as missing on both nodes.
+  const listed = records.length + records.filter(({ missingOn }) => missingOn === undefined).length;
+  const isCut = listed < missingOnNode1 + missingOnNode2;
   return (
     <>
       <h3>
         {isCut && 'The first '}
         {counted(records.length, 'differing record')}, by id
       </h3>
+      {isCut && levels.length > 1 && (
+        <p class="hint">Follow a branch down to a leaf to see all of its records.</p>
+      )}
       {[...new Set(records.map(({ missingOn }) => missingOn))].map((node) => (
         <p key={node} class="versions buttons">
           {node === undefined ? 'With different contents:' : `Missing on ${node}:`}

@@ -37,6 +37,8 @@ export type DifferingRecord = MerkleTreePair['records'][number];
 
 const EFFORT = { pausesMs: BRIEF_PAUSES_MS, segmentsMax: 64 };
 const RECORDS_MAX = 100;
+/** A leaf cannot be followed further down, so it lists all its records, even if several share each counter. */
+const LEAF_RECORDS_MAX = 4 * DIGEST_LAYOUT.segmentSize;
 const FIRST_RECORD = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
 
 /**
@@ -93,6 +95,7 @@ export async function treePair(
     });
   });
   const differing = levels.at(-1)?.filter(({ differs }) => differs) ?? [];
+  const isLeaf = shape.depth === 0;
   const isEqual = differing.length === 0;
   const isExact = isEqual || check.unlistedFrom === undefined;
   const missingOn = (node: string, sign: 1 | -1): number => {
@@ -112,7 +115,7 @@ export async function treePair(
     missingOnNode1: missingOn(node1, 1),
     missingOnNode2: missingOn(node2, -1),
     isExact,
-    records: isEqual ? [] : firstRecords(gaps),
+    records: isEqual ? [] : firstRecords(gaps, isLeaf ? LEAF_RECORDS_MAX : RECORDS_MAX),
     bytesExchanged: ROW_BYTES + Math.max(0, ...check.bytes.values()),
     partitionBytes: Math.max(...(await fromBoth((node) => parts.bytesOn(node, partition)))),
     durationMs: Math.round(runtime.now() - startedMs),
@@ -127,15 +130,15 @@ function digestOf(row: Uint8Array): string {
  * The lowest versions in these ascending groups of gaps. A version that both nodes hold with different contents is in
  * a gap of each, and is listed once, without `missingOn`.
  */
-export function firstRecords(groups: readonly Gap[][]): DifferingRecord[] {
+export function firstRecords(groups: readonly Gap[][], limit = RECORDS_MAX): DifferingRecord[] {
   const missing = groups
-    .slice(0, RECORDS_MAX)
+    .slice(0, limit)
     .flat()
-    .flatMap((gap) => versionsInGap(gap, RECORDS_MAX).map((version) => ({ version, node: gap.missingOn })));
+    .flatMap((gap) => versionsInGap(gap, limit).map((version) => ({ version, node: gap.missingOn })));
   const records = new Map<string, DifferingRecord>();
-  for (const one of missing.sort((a, b) => compareVersions(a.version, b.version)).slice(0, 2 * RECORDS_MAX)) {
+  for (const one of missing.sort((a, b) => compareVersions(a.version, b.version)).slice(0, 2 * limit)) {
     const version = formatVersion(one.version);
     records.set(version, records.has(version) ? { version } : { version, missingOn: one.node });
   }
-  return [...records.values()].slice(0, RECORDS_MAX);
+  return [...records.values()].slice(0, limit);
 }

@@ -214,6 +214,9 @@ test('trees: the marked branch leads to the missing record, and is cleared by a 
   ]);
   await store(cluster, ['n2'], 'orders', [777_777]);
   expect(await service.merkleTrees(pair)).toMatchObject({ isEqual: true, records: [] });
+  await store(cluster, ['n1'], 'dense', counters(1, 600));
+  const leaf = await service.merkleTrees({ ...pair, partitionId: 'dense', from: 250, to: 499 });
+  expect(leaf.records).toHaveLength(250);
   await cluster.stop('n2');
   await expect(service.merkleTrees(pair)).rejects.toThrow('n2 is down');
 });

@@ -20,6 +20,7 @@ import {
   heading,
   node,
   open,
+  range,
   request,
   texts,
   useConsoleNode,
@@ -199,6 +200,45 @@ describe('console: retention', { timeout: 60_000 }, () => {
     await property(page, 'Retention').toEqual(['12 records']);
   });
 
+  test('a consumer is named before it misses records, and marked once it has', async () => {
+    await using client = createClient({ nodes: [node.url] });
+    await client.consumers.reset('consumed', 'billing', { to: 'start' });
+    await write('consumed', entries(1, 25));
+    await client.consumers.reset('consumed', 'mailer', { to: 'end' });
+    await write('consumed', entries(26, 30));
+    await using page = await open('partitions/consumed');
+    await texts(page, 'tbody td:not(.number):nth-child(2)').toEqual(['stopped ', 'stopped ']);
+    const warning = (records: number) =>
+      `The consumer billing is behind, and may miss up to ${records} records.`;
+    await button(page, 'Trim').click();
+    await page.getByLabel('Last id').fill('25');
+    await texts(page, 'dialog [role=alert]').toEqual([warning(25)]);
+    await inDialog(page, 'Close').click();
+    await button(page, 'Options').click();
+    await page.getByLabel('Retention (records)').fill('10');
+    await button(page, 'Save').click();
+    await texts(page, 'dialog [role=alert] p').toEqual([expect.stringContaining('about 20'), warning(20)]);
+    await button(page, 'Change the retention').click();
+    await texts(page, 'tbody .badge.bad').toEqual(['missed up to 20 records']);
+    await expectAccessible(page);
+  });
+
+  test('a token that cannot read is told that the old records cannot be counted', async () => {
+    await using closed = await closedNode();
+    await closed.owner.partition('young').appendAll(entries(1, 30));
+    const { token } = await closed.owner.createToken('admin', { administer: ['*'] });
+    await using page = await openFailing(`${closed.url}/#/partitions/young`);
+    await signIn(page, token);
+    await button(page, 'Options').click();
+    await page.getByLabel('Retention (days)').fill('30');
+    await button(page, 'Save').click();
+    await texts(page, 'dialog [role=alert] p').toEqual([
+      expect.stringMatching(/^Any records older than 30 days .* cannot be counted: .* to read/),
+    ]);
+    await button(page, 'Change the retention').click();
+    await property(page, 'Retention').toEqual(['30 days']);
+  });
+
   test('a partition shows its rule, and asks before it leaves or rejoins it', async () => {
     await using client = createClient({ nodes: [node.url] });
     await client.retention.set('ruled*', { maxAgeMs: 14 * DAY_MS, maxTotalBytes: 2 ** 30 });
@@ -309,6 +349,143 @@ describe('console: tokens', { timeout: 60_000 }, () => {
     const { createdAt, expiresAt } =
       (await closed.owner.tokens()).find(({ name }) => name === 'reader') ?? {};
     expect((Number(new Date(expiresAt ?? 0)) - Number(new Date(createdAt ?? 0))) / DAY_MS).toBeCloseTo(2.5);
+  });
+});
+
+describe('console: mistakes in forms', { timeout: 60_000 }, () => {
+  test('a token needs a name and partitions, and two of one name are told apart', async () => {
+    await using closed = await closedNode();
+    const { token } = await closed.owner.createToken('lead', { read: ['*'] });
+    await using leader = createClient({ nodes: [closed.url], token });
+    const old = await leader.createToken('shipper', { read: ['old'] });
+    await using page = await openFailing(`${closed.url}/#/access`);
+    await signIn(page, token);
+    await button(page, 'Create').click();
+    await page.getByLabel('Name', { exact: true }).fill('   ');
+    await expect.poll(() => inDialog(page, 'Create').isDisabled()).toBe(true);
+    await page.getByLabel('Name', { exact: true }).fill(' shipper ');
+    const partitions = page.getByRole('textbox', { name: /^Partitions/ });
+    await partitions.fill(' , ');
+    await partitions.press('Enter');
+    await page.getByText('Partitions: enter at least one name, or * for all.').waitFor();
+    await partitions.fill('new');
+    await partitions.press('Enter');
+    await page.getByText('it is shown only once').waitFor();
+    await inDialog(page, 'Close').click();
+
+    await page.getByRole('row', { name: new RegExp(`^shipper ${old.id} read old`) }).waitFor();
+    await button(page, `Revoke shipper (${old.id})`).click();
+    await page
+      .getByRole('dialog', { name: `Revoke shipper (${old.id})?` })
+      .getByText('read old')
+      .waitFor();
+    await expectAccessible(page);
+    await button(page, 'Revoke token').click();
+    await page.getByRole('row', { name: /^shipper .* revoked/ }).waitFor();
+    const valid = (await leader.tokens()).filter(({ state }) => state === 'valid');
+    expect(valid.map(({ name, read }) => `${name} ${read}`).sort()).toEqual(['lead *', 'shipper new']);
+  });
+
+  test('a partition cannot get a reserved name', async () => {
+    await using page = await open('partitions');
+    await button(page, 'Create').click();
+    await page.getByLabel('Name').fill('__mendlog.x');
+    await page.keyboard.press('Enter');
+    await page.getByText('Name: names that start with __mendlog. are reserved.').waitFor();
+  });
+
+  test('a space separates the partitions of a search', async () => {
+    for (const name of ['app', 'live', 'applive']) await write(name, [`in ${name}`]);
+    await using page = await open('search?partition=api');
+    await page.getByLabel('Partitions').fill('app liv');
+    await texts(page, '[role=option] .value').toEqual(['applive', 'live']);
+    await page.keyboard.type('e\n');
+    await heading(page, '2 records, 2 partitions');
+    expect(await page.getByLabel('Partitions').inputValue()).toBe('app,live');
+    await using linked = await open('search?partition=app+live');
+    await heading(linked, '2 records, 2 partitions');
+  });
+
+  test("a value's count is what its filter finds, also in arrays, objects and other spellings", async () => {
+    // These are too long to be counted in one request.
+    const long = range(1, 5).map((i) => `${i}${'語'.repeat(400)}`);
+    const values = [7, 7, '007', [7, 8], { id: 7 }, ...long, [long[4]]];
+    await write(
+      'mixed',
+      values.map((user) => JSON.stringify({ user })),
+    );
+    await using page = await open('search?partition=mixed');
+    await button(page, 'user').click();
+    await texts(page, '[aria-label="Values of user"] li > .hint').toEqual(['5', '2', ...Array(7).fill('1')]);
+    await button(page, 'Filter by user:=7').click();
+    await heading(page, '5 records');
+  });
+
+  test('Enter trims and drops, but only once the name is confirmed', async () => {
+    await write('entered', entries(1, 4));
+    await using page = await open('partitions/entered');
+    await button(page, 'Trim').click();
+    await page.getByLabel('Last id').fill('2');
+    await page.keyboard.press('Enter');
+    await expectIds(page, [4, 3]);
+    await button(page, 'Drop').click();
+    await page.getByLabel('Type the partition name').pressSequentially('enter\ne');
+    await property(page, 'Trimmed up to').toEqual(['2']);
+    await page.keyboard.type('d\n');
+    await page.waitForURL(/#\/partitions$/);
+  });
+
+  test.for(['', 'entry'])(
+    'no older records are offered after a trim or drop (search: "%s")',
+    async (text) => {
+      await using client = createClient({ nodes: [node.url] });
+      const partition = client.partition(`older-${text}`);
+      await partition.appendAll(entries(1, 150));
+      await using page = await open(`partitions/older-${text}`);
+      await page.getByLabel('Search for records').fill(text);
+      await page
+        .locator(text ? '.records mark' : '.records summary')
+        .first()
+        .waitFor();
+      await button(page, 'Load older ones').waitFor();
+      await (text ? partition.drop() : partition.trim(148));
+      await expectIds(page, text ? [] : [150, 149]);
+      await button(page, 'Load older ones').waitFor({ state: 'detached' });
+    },
+  );
+
+  test('the longest names push nothing out of view', async () => {
+    await using closed = await closedNode();
+    const name = 'w'.repeat(200);
+    const { token } = await closed.owner.createToken(name, {
+      read: [name],
+      administer: [name],
+      observe: true,
+    });
+    await closed.owner.partition(name).append('one');
+    await closed.owner.consumers.reset(name, name.slice(0, 100), { to: 'start' });
+    await using page = await openFailing(`${closed.url}/#/cluster`);
+    await signIn(page, token);
+    for (const [hash, shown, dialog] of [
+      ['partitions', 'tbody th'],
+      ['healing', 'tbody th'],
+      ['search', '.line .partition'],
+      ['access', 'tbody th', `Revoke ${name}`],
+      [`partitions/${name}`, 'tbody th', 'Trim'],
+    ] as const) {
+      await page.goto(`${closed.url}/#/${hash}`);
+      await page.locator(`nav [aria-current=page][href="#/${hash.split('/')[0]}"]`).waitFor();
+      await page.locator(shown, { hasText: 'www' }).first().waitFor();
+      if (dialog) await button(page, dialog).click();
+      const overflowing = await page
+        .locator('html, .card, .wide, dialog')
+        .evaluateAll((all) =>
+          all
+            .filter((one) => one.scrollWidth > one.clientWidth)
+            .map((one) => `${one.tagName}.${one.className}`),
+        );
+      expect(overflowing, hash).toEqual([]);
+    }
   });
 });
 

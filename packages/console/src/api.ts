@@ -7,6 +7,7 @@ import type { inferRouterOutputs } from '@trpc/server';
 export type Responses = inferRouterOutputs<AppRouter>;
 export type Health = Responses['cluster']['health'];
 export type Details = Responses['partitions']['get'];
+export type Consumer = Responses['consumers']['list']['consumers'][number];
 
 const TOKEN_KEY = 'mendlog-token';
 /** Keeps the URL of a batch within the 8 KB that proxies accept. */
@@ -44,3 +45,6 @@ export const api = clientOf(BATCH_CALLS_MAX);
  * The search procedures, unbatched: each search needs its own HTTP request, because closing that is what cancels it.
  */
 export const searchApi = clientOf(1).search;
+
+export const consumersOf = async (partitionId: string): Promise<Consumer[]> =>
+  (await api.consumers.list.query({ partitionId, limit: 1000 })).consumers;

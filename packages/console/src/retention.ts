@@ -2,13 +2,16 @@
 import { cursorPages } from '@mendlog/core';
 import {
   areRulesHidden,
+  consumersOvertaken,
   type LimitPatch,
   limitChangeOf,
+  type PlannedDeletion,
   type Retention,
   type RuleLimits,
   ruleFor,
 } from '@mendlog/core/extensions';
-import { api, type Details } from './api.ts';
+import { api, type Consumer, consumersOf, type Details } from './api.ts';
+import { failureOf } from './failure.ts';
 import { bytes, counted, number, period } from './format-numbers-and-times.ts';
 
 type Limits = Retention & RuleLimits;
@@ -34,6 +37,13 @@ export async function describeRetention({ partitionId, retention }: Details): Pr
   return areRulesHidden(await tokens()) ? 'any rule that covers your whole tenant' : 'unlimited';
 }
 
+/** Returns a sentence for each consumer that a deletion may leave with a gap. */
+export function gapsOf(consumers: readonly Consumer[], deletion: PlannedDeletion): string[] {
+  return consumersOvertaken(consumers, deletion).map(
+    ({ name, missed }) => `The consumer ${name} is behind, and may miss up to ${counted(missed, 'record')}.`,
+  );
+}
+
 /** Returns a sentence for each effect that needs a confirmation. */
 export async function effectsOf(partitionId: string, patch: LimitPatch): Promise<string[]> {
   const details = await api.partitions.get.query({ partitionId });
@@ -46,10 +56,15 @@ export async function effectsOf(partitionId: string, patch: LimitPatch): Promise
     return undefined;
   };
   const change = await limitChangeOf({ ...details, name: partitionId }, patch, { rules, tokens, firstId });
-  const { stopped, started, mayHaveRule, deleted } = change;
+  const { stopped, started, mayHaveRule, deleted, uncounted } = change;
+  const deletedRecords = uncounted ? details.records : deleted;
+  const consumers = deletedRecords > 0 ? await consumersOf(partitionId) : [];
   return [
     deleted > 0 &&
       `Of ${counted(details.records, 'record')}, up to about ${number(deleted)} will be permanently deleted now.`,
+    uncounted &&
+      `Any records older than ${period(uncounted.maxAgeMs)} will be permanently deleted now. They cannot be counted: ${failureOf(uncounted.cause).message}`,
+    gapsOf(consumers, { ...details, deletedRecords }),
     stopped &&
       `With limits of its own, it no longer follows the rule for ${stopped.pattern}: ${inWords(stopped)}.`,
     started && `Without limits of its own, it follows the rule for ${started.pattern}: ${inWords(started)}.`,

@@ -2,7 +2,14 @@
 import { highlightTerms, parseFilter } from '@mendlog/query';
 import { expect, test } from 'vitest';
 import { highlighterOf, lineOf, visible } from '../src/records/highlight.ts';
-import { type Entry, NO_RECORDS, type RecordList, withArrivals, withOlder } from '../src/records/list.ts';
+import {
+  type Entry,
+  NO_RECORDS,
+  type RecordList,
+  withArrivals,
+  withOlder,
+  withoutTrimmed,
+} from '../src/records/list.ts';
 import { FIELDS_MAX, fieldsOf, valueIn } from '../src/records/value.ts';
 
 const entry = (id: number, rest: Partial<Entry> = {}): Entry => ({
@@ -34,6 +41,17 @@ test('list: cutting the old end forgets the cursor, and cutting the new end is a
   ]);
   const loaded = withOlder(followed, { records: entries(2101, 1) });
   expect([idsOf(loaded), loaded.hasNewer, loaded.hasOlder]).toEqual([countdown(2000, 1), true, false]);
+});
+
+test('list: nothing is older than a trimmed record, except in a search', () => {
+  const hasOlder = (records: Entry[], trimmedTo: number) =>
+    withoutTrimmed(withOlder(NO_RECORDS, { records, next: 'cursor' }), trimmedTo).hasOlder;
+  const hits = [entry(9, { eventTimeMs: 2 }), entry(5, { eventTimeMs: 1 })];
+  expect([hasOlder(entries(9, 5), 3), hasOlder(entries(9, 5), 5), hasOlder(hits, 5)]).toEqual([
+    true,
+    false,
+    true,
+  ]);
 });
 
 test('list: large values are bounded by their size', () => {

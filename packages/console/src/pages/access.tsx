@@ -6,7 +6,7 @@ import { api, token as ownToken, type Responses } from '../api.ts';
 import { counted, DAY_MS, few, time } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Action, Button, Card, Dialog, FailureNote, Form, Input, Table, Time } from '../parts/basics.tsx';
-import { toggled } from '../search/address.ts';
+import { patternsIn, toggled } from '../search/address.ts';
 import { daysIn } from '../typed-numbers.ts';
 
 type Token = Responses['tokens']['list']['tokens'][number];
@@ -40,7 +40,9 @@ export function AccessPage() {
         <Table
           head={[
             'Name',
+            'Id',
             'Permissions',
+            'Created',
             'Expires',
             'State',
             <th scope="col">
@@ -50,17 +52,28 @@ export function AccessPage() {
         >
           {all.map((token) => (
             <tr key={token.id}>
-              <th scope="row" title={token.id}>
+              <th scope="row" class="names">
                 {token.name}
               </th>
-              <td>{grantsOf(token)}</td>
+              <td>
+                <code>{token.id}</code> {token.id === ownToken.id() && <span class="hint">yours</span>}
+              </td>
+              <td class="names">{grantsOf(token)}</td>
+              <td>
+                <Time at={token.createdAt} />
+              </td>
               <td>
                 <Time at={token.expiresAt} />
               </td>
               <td>{token.state}</td>
               <td>
                 {token.state === 'valid' && (
-                  <Button label={`Revoke ${token.name}`} kind="danger" onClick={() => setRevoking(token)} />
+                  <Button
+                    label="Revoke"
+                    aria-label={`Revoke ${nameOf(token, all)}`}
+                    kind="danger"
+                    onClick={() => setRevoking(token)}
+                  />
                 )}
               </td>
             </tr>
@@ -84,6 +97,11 @@ interface DialogProps {
   readonly onClose: () => void;
 }
 
+/** A token's name, with its ID if another token has that name too. */
+function nameOf({ id, name }: Token, all: readonly Token[]): string {
+  return all.some((other) => other.name === name && other.id !== id) ? `${name} (${id})` : name;
+}
+
 /** The valid tokens that were issued from a token, directly or not. */
 function descendantsOf({ id }: Token, all: readonly Token[]): Token[] {
   return all
@@ -93,7 +111,7 @@ function descendantsOf({ id }: Token, all: readonly Token[]): Token[] {
 
 function RevokeDialog({ token, all, onClose }: DialogProps & { token: Token }) {
   const [unconfirmed, setUnconfirmed] = useState<readonly string[]>();
-  const issued = descendantsOf(token, all).map(({ name }) => name);
+  const issued = descendantsOf(token, all).map((child) => nameOf(child, all));
   const revoke = async () => {
     const revoked = await api.tokens.revoke.mutate({ id: token.id });
     if (revoked.unconfirmed) setUnconfirmed(revoked.unconfirmed);
@@ -101,14 +119,17 @@ function RevokeDialog({ token, all, onClose }: DialogProps & { token: Token }) {
   };
   if (unconfirmed)
     return (
-      <Dialog title={`Revoked ${token.name}`} onClose={onClose}>
+      <Dialog title={`Revoked ${nameOf(token, all)}`} onClose={onClose}>
         <p class="note severe" role="alert">
           Not confirmed by {unconfirmed.join(', ')}. A node that is cut off may still accept the token.
         </p>
       </Dialog>
     );
   return (
-    <Dialog title={`Revoke ${token.name}?`} onClose={onClose}>
+    <Dialog title={`Revoke ${nameOf(token, all)}?`} onClose={onClose}>
+      <p class="hint">
+        Created <Time at={token.createdAt} />. Permissions: {grantsOf(token)}.
+      </p>
       <p>Whoever uses this token is refused from now on. This cannot be undone.</p>
       {issued.length > 0 && (
         <p class="note">
@@ -144,16 +165,16 @@ function CreateDialog({ all, onClose }: DialogProps) {
   const [created, setCreated] = useState<Responses['tokens']['create']>();
   const toggle = (operation: string) => setChosen(toggled(chosen, operation));
   const create = async () => {
-    const patterns = partitions.split(/[\s,]+/).filter((pattern) => pattern !== '');
-    const grants = Object.fromEntries(
-      PARTITION_OPERATIONS.filter((one) => chosen.includes(one)).map((one) => [one, patterns]),
-    );
+    const patterns = patternsIn(partitions);
+    const operations = PARTITION_OPERATIONS.filter((one) => chosen.includes(one));
+    if (operations.length > 0 && patterns.length === 0)
+      throw new MendlogError('BAD_REQUEST', 'Partitions: enter at least one name, or * for all.');
     const lifetimeMs = daysIn(days, 'The lifetime');
     if (lifetimeMs && Date.now() + lifetimeMs > lastMs)
       throw new MendlogError('BAD_REQUEST', `The token must expire by ${time(lastMs)}.`);
     const response = await api.tokens.create.mutate({
-      name,
-      ...grants,
+      name: name.trim(),
+      ...Object.fromEntries(operations.map((one) => [one, patterns])),
       ...(chosen.includes('observe') ? { observe: true } : {}),
       ...(chosen.includes('operate') ? { operate: true } : {}),
       ...(prefix === '' ? {} : { prefix }),
@@ -164,7 +185,9 @@ function CreateDialog({ all, onClose }: DialogProps) {
   if (created !== undefined)
     return (
       <Dialog title="Token created" onClose={onClose}>
-        <p>Copy it now: it is shown only once.</p>
+        <p>
+          Its id is <code>{created.id}</code>. Copy the token now: it is shown only once.
+        </p>
         <p>
           <code class="token">{created.token}</code>
         </p>
@@ -213,7 +236,7 @@ function CreateDialog({ all, onClose }: DialogProps) {
             label="Create"
             type="submit"
             run={create}
-            isOff={name === '' || chosen.length === 0}
+            isOff={name.trim() === '' || chosen.length === 0}
             context={JSON.stringify([name, partitions, prefix, days, ...chosen])}
           />
         </div>

@@ -1,15 +1,15 @@
 /** The page of one partition: its options, administrative actions and records. */
 import { MendlogError } from '@mendlog/core';
 import { useState } from 'preact/hooks';
-import { api, type Details } from '../api.ts';
+import { api, type Consumer, consumersOf, type Details } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { PartitionVerification } from '../healing/verification/verification-table.tsx';
 import { useLive } from '../live.ts';
-import { Action, Button, Card, Dialog, FailureNote, Input } from '../parts/basics.tsx';
+import { Action, Button, Card, Dialog, FailureNote, Form, Input } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
-import { describeRetention } from '../retention.ts';
+import { describeRetention, gapsOf } from '../retention.ts';
 import { countIn } from '../typed-numbers.ts';
 import { Records } from './records.tsx';
 
@@ -19,10 +19,12 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
     const found = await api.partitions.get.query({ partitionId: name });
     return { ...found, kept: await describeRetention(found).catch(() => 'unknown') };
   }, 3000);
+  const consumers = useLive(() => consumersOf(name), 5000, name);
   const [open, setOpen] = useState<'options' | 'trim' | 'drop'>();
   const close = () => {
     setOpen(undefined);
     details.refresh();
+    consumers.refresh();
   };
   const { failure } = details;
   const isDropped = failure?.code === 'NOT_FOUND' && details.value !== undefined;
@@ -49,7 +51,7 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
         {value && <Properties details={value} kept={value.kept} />}
         {value && <PartitionVerification partitionId={name} loss={loss} />}
       </Card>
-      <Consumers partition={name} />
+      <Consumers {...consumers} />
       {may.partition('read', name) ? (
         <Records
           partition={name}
@@ -60,7 +62,9 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
         <p class="note">Your token does not allow reading this partition.</p>
       )}
       {value && open === 'options' && <PartitionForm details={value} onClose={close} />}
-      {value && open === 'trim' && <TrimDialog details={value} onClose={close} />}
+      {value && open === 'trim' && (
+        <TrimDialog details={value} consumers={consumers.value ?? []} onClose={close} />
+      )}
       {value && open === 'drop' && <DropDialog details={value} onClose={close} />}
     </>
   );
@@ -94,8 +98,13 @@ interface ChangeProps {
   readonly onClose: () => void;
 }
 
-function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
+function TrimDialog({ details, consumers, onClose }: ChangeProps & { consumers: readonly Consumer[] }) {
+  const { partitionId, head, trimmedTo } = details;
   const [to, setTo] = useState('');
+  const gaps = gapsOf(consumers, {
+    records: head - trimmedTo,
+    deletedRecords: Math.min(Number(to), head) - trimmedTo,
+  });
   const trim = async () => {
     const last = countIn(to, 'The last id') ?? 0;
     if (last > head) throw new MendlogError('BAD_REQUEST', `The last id must be at most ${head}.`);
@@ -105,17 +114,22 @@ function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
   return (
     <Dialog title={`Trim ${partitionId}`} onClose={onClose}>
       <p>Permanently deletes the oldest records from all nodes.</p>
-      <div class="form tall">
+      <Form>
         <Input
           label={`Last id to delete (the newest is ${head})`}
           inputMode="numeric"
           value={to}
           change={setTo}
         />
+        {gaps.map((sentence) => (
+          <p key={sentence} class="note severe" role="alert">
+            {sentence}
+          </p>
+        ))}
         <div>
-          <Action label="Trim" kind="danger" run={trim} isOff={to.trim() === ''} context={to} />
+          <Action label="Trim" kind="danger" type="submit" run={trim} isOff={to.trim() === ''} context={to} />
         </div>
-      </div>
+      </Form>
     </Dialog>
   );
 }
@@ -130,12 +144,18 @@ function DropDialog({ details: { partitionId, records }, onClose }: ChangeProps)
   return (
     <Dialog title={`Drop ${partitionId}`} onClose={onClose}>
       <p>Permanently deletes {counted(records, 'record')} and all options from all nodes.</p>
-      <div class="form tall">
+      <Form>
         <Input label="Type the partition name to confirm" value={typed} change={setTyped} />
         <div>
-          <Action label="Drop partition" kind="danger" run={drop} isOff={typed !== partitionId} />
+          <Action
+            label="Drop partition"
+            kind="danger"
+            type="submit"
+            run={drop}
+            isOff={typed !== partitionId}
+          />
         </div>
-      </div>
+      </Form>
     </Dialog>
   );
 }

@@ -48,7 +48,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
   const { value: times } = useByName((page) => api.proof.status.query({ ...page, order: 'name' }), 5000);
   const found = [...(partitions?.values() ?? [])]
     .map((totals) => ({ ...totals, storedBytes: stored?.get(totals.partitionId)?.storedBytes ?? 0 }))
-    .filter(({ partitionId }) => partitionId.toLowerCase().includes(wanted.toLowerCase()));
+    .filter(({ partitionId }) => partitionId.toLowerCase().includes(wanted.trim().toLowerCase()));
   found.sort((a, b) =>
     column === 'partitionId' ? (a.partitionId < b.partitionId ? -1 : 1) : b[column] - a[column],
   );
@@ -100,7 +100,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
         >
           {found.slice(0, SHOWN_MAX).map(({ partitionId, records, bytes: size, storedBytes, primaries }) => (
             <tr key={partitionId}>
-              <th scope="row">
+              <th scope="row" class="names">
                 <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
               </th>
               <td class="number">{number(records)}</td>

@@ -53,6 +53,11 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
   }, [partition, q, until, epoch]);
   const isFollowing = until === undefined && !isPaused;
   const feed = useFeed(source, isFollowing);
+  const list = withoutTrimmed(feed.list, trimmedTo);
+  // Once a trim or drop has emptied the list, what it knows of older and newer records is outdated.
+  useEffect(() => {
+    if (list.records.length === 0 && feed.list.records.length > 0) setEpoch(epoch + 1);
+  }, [trimmedTo]);
   const failure = invalid ?? (feed.failure?.code === shownErrorCode ? undefined : feed.failure);
   return (
     <Card
@@ -101,7 +106,7 @@ export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) 
       <QueryFailure query={q} failure={failure} />
       {source && (
         <FeedView
-          feed={{ ...feed, list: withoutTrimmed(feed.list, trimmedTo) }}
+          feed={{ ...feed, list }}
           isFollowing={isFollowing}
           emptyText={
             q === ''

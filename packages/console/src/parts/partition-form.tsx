@@ -1,4 +1,6 @@
 /** Creates a partition, or changes the options of one. */
+import { MendlogError } from '@mendlog/core';
+import { INTERNAL_PREFIX } from '@mendlog/core/extensions';
 import { useState } from 'preact/hooks';
 import { api, type Details } from '../api.ts';
 import { DAY_MS } from '../format-numbers-and-times.ts';
@@ -35,6 +37,9 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
     },
   });
   const create = async () => {
+    // The API accepts such a name, because a restore must create whatever a backup has.
+    if (partitionId.startsWith(INTERNAL_PREFIX))
+      throw new MendlogError('BAD_REQUEST', `Name: names that start with ${INTERNAL_PREFIX} are reserved.`);
     const retention = { maxAgeMs: daysIn(days, DAYS), maxRecords: countIn(records, RECORDS) };
     const isLimited = (retention.maxAgeMs ?? retention.maxRecords) !== undefined;
     await api.partitions.create.mutate({ partitionId, consistency, ...(isLimited && { retention }) });

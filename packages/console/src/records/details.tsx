@@ -1,13 +1,10 @@
 /** The parts of an opened record: its fields, and its stored text. */
-import { fieldEquals } from '@mendlog/query';
 import { Button } from '../parts/basics.tsx';
 import { traceLink } from '../search/trace.ts';
+import { termFor } from './filter.ts';
 import { type Highlighter, type Piece, piecesOf, visible } from './highlight.ts';
 import type { Entry } from './list.ts';
 import { FIELDS_MAX, type Field } from './value.ts';
-
-/** A longer term would use up much of a query's length. */
-const TERM_CHARS_MAX = 1000;
 
 export function Text({ pieces }: { pieces: readonly Piece[] }) {
   return (
@@ -31,15 +28,13 @@ export function Stored({ record: { deleted, message, messageBase64 } }: { record
 }
 
 interface FiltersProps {
-  readonly field: Pick<Field, 'name' | 'type' | 'text'>;
+  readonly term: string | undefined;
   readonly onFilter: ((term: string) => void) | undefined;
 }
 
 /** Buttons that include and exclude a value. */
-export function Filters({ field: { name, type, text }, onFilter }: FiltersProps) {
-  const term = fieldEquals(name, text);
-  if (!onFilter || name === '' || type === 'object' || type === 'array' || term.length > TERM_CHARS_MAX)
-    return null;
+export function Filters({ term, onFilter }: FiltersProps) {
+  if (!onFilter || term === undefined) return null;
   return (
     <span class="filters">
       {[term, `NOT ${term}`].map((added) => (
@@ -69,7 +64,7 @@ export function Fields({ fields, highlighter, onFilter }: FieldsProps) {
         {fields.slice(0, FIELDS_MAX).map((field) => (
           <tr key={field.start}>
             <td>
-              <Filters field={field} onFilter={onFilter} />
+              <Filters term={termFor(field)} onFilter={onFilter} />
             </td>
             <th scope="row">{visible(field.label)}</th>
             <td class="type">{field.type}</td>

@@ -69,7 +69,15 @@ export function withArrivals(list: RecordList, arrivals: readonly Entry[]): Reco
 
 export function withoutTrimmed(list: RecordList, trimmedTo: number): RecordList {
   const isKept = ({ id }: Entry) => id > trimmedTo;
-  return { ...list, records: list.records.filter(isKept), late: list.late?.filter(isKept) ?? [] };
+  const last = list.records.at(-1);
+  // A search is ordered by event time, so higher IDs may follow a trimmed record.
+  const endsInTrim = last !== undefined && last.eventTimeMs === undefined && !isKept(last);
+  return {
+    ...list,
+    records: list.records.filter(isKept),
+    late: list.late?.filter(isKept) ?? [],
+    hasOlder: list.hasOlder && !endsInTrim,
+  };
 }
 
 /** Adds the next page, which may overlap the list. */

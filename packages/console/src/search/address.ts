@@ -69,6 +69,11 @@ export function hashOf({ columns = [], zone = OWN_ZONE, ...address }: Partial<Ad
   return `#/search?${parameters}`.replaceAll('%3A', ':').replace(/\?$/, '');
 }
 
+/** Splits typed names and `prefix*` patterns at commas and white space, which no name contains. */
+export function patternsIn(text: string): string[] {
+  return text.split(/[\s,]+/).filter((pattern) => pattern !== '');
+}
+
 /** Removes the name from the list, or else adds it. */
 export function toggled(names: readonly string[], name: string): string[] {
   return names.includes(name) ? names.filter((other) => other !== name) : [...names, name];
@@ -90,7 +95,7 @@ export function timeOf(text: string, nowMs: number): number | undefined {
 
 export function scopeOf({ partition, from, to, consistency }: Address, nowMs: number): Scope {
   return {
-    partition: partition.replace(/\s/g, ''),
+    partition: patternsIn(partition).join(),
     fromTime: timeOf(from, nowMs),
     toTime: timeOf(to, nowMs),
     consistency: consistency === 'ONE' ? consistency : undefined,

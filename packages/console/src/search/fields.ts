@@ -1,5 +1,7 @@
 /** Queries for the names and values of fields. */
-import { quote } from '@mendlog/query';
+import { chunksOf } from '@mendlog/core';
+import { QUERY_LIMITS, quote } from '@mendlog/query';
+import { termFor } from '../records/filter.ts';
 import { cellOf, LEVELS, textOf } from './cells.ts';
 import type { Search } from './query.ts';
 import type { Result, RunQuery } from './use-query.ts';
@@ -10,8 +12,15 @@ export interface FieldNames {
   readonly isSampled: boolean;
 }
 
+interface CountedValue {
+  readonly value: unknown;
+  /** The term that selects the counted records. */
+  readonly term: string | undefined;
+  readonly count: number;
+}
+
 interface TopValues {
-  readonly values: readonly { readonly value: unknown; readonly count: number }[];
+  readonly values: readonly CountedValue[];
   readonly hasMore: boolean;
   readonly isApproximate: boolean;
 }
@@ -23,6 +32,8 @@ const READ_RECORDS_MAX = 50_000;
 const SAMPLES_MAX = 20;
 const SAMPLE_RECORDS = 100;
 const VALUES_MAX = 10;
+/** The fields that are always plain text, so that a filter matches exactly one group of `top`. */
+const PLAIN = ['_partition', '_level'];
 /**
  * Fields that are not listed: built-in ones whose values rarely repeat, and the empty name, which no query can refer
  * to.
@@ -78,11 +89,38 @@ export async function topValues(
   const values = result.rows
     .map((row) => ({ value: cellOf(row, field), count: Number(row[count]) }))
     .filter(({ value }) => value !== undefined);
+  const shown = values.slice(0, VALUES_MAX).map(({ value, count }) => ({
+    value,
+    count,
+    term: termFor({ name: field, text: textOf(value), type: typeof value === 'object' ? 'array' : 'text' }),
+  }));
   return {
-    values: values.slice(0, VALUES_MAX),
+    values: PLAIN.includes(field) ? shown : await recounted({ scope, selection }, shown, run),
     hasMore: values.length > VALUES_MAX,
     isApproximate: hasDroppedGroups(result),
   };
+}
+
+/**
+ * Counts the values by their terms. Unlike `top`, a filter also finds a value in an array, below the field, or as
+ * another spelling of a number.
+ */
+async function recounted(
+  { scope, selection }: Selected,
+  values: readonly CountedValue[],
+  run: RunQuery,
+): Promise<CountedValue[]> {
+  const start = `${selection} | stats `;
+  const functions = values.flatMap(({ term }, i) => (term ? `count() if (${term}) as n${i}` : []));
+  // A query must also fit in a URL, where a character takes up to nine.
+  const charsMax = Math.max(1, ...functions.map((text) => encodeURIComponent(text.toWellFormed()).length));
+  const perQuery = Math.max(1, Math.floor((QUERY_LIMITS.lengthMax - start.length) / charsMax));
+  const counts: Record<string, unknown> = {};
+  for (const chunk of chunksOf(functions, perQuery))
+    Object.assign(counts, (await run({ ...scope, q: start + chunk.join() })).rows[0]);
+  return values
+    .map((one, i) => ({ ...one, count: Number(counts[`n${i}`] ?? one.count) }))
+    .sort((a, b) => b.count - a.count);
 }
 
 /** Whether `top` or `patterns` met too many groups to keep them all. */

@@ -99,7 +99,7 @@ function Values({
   return (
     <>
       <ul class="top-values" aria-label={`Values of ${name}`}>
-        {top.values.map(({ value, count }) => (
+        {top.values.map(({ value, count, term }) => (
           <li key={textOf(value)} style={{ '--share': `${(100 * count) / Math.max(count, total)}%` }}>
             <span title={excerpt(textOf(value))}>
               <Cell name={name} value={value} />
@@ -107,10 +107,7 @@ function Values({
             <span class="hint" title={`${number(count)} records`}>
               {short(count)}
             </span>
-            <Filters
-              field={{ name, text: textOf(value), type: typeof value === 'object' ? 'array' : 'text' }}
-              onFilter={onFilter}
-            />
+            <Filters term={term} onFilter={onFilter} />
           </li>
         ))}
       </ul>
@@ -120,7 +117,9 @@ function Values({
           <a href={hashOf({ ...address, view: 'patterns', of: name })}>Group similar ones</a>
         </p>
       )}
-      {top.isApproximate && <p class="hint">There are so many values that these counts may be too low.</p>}
+      {top.isApproximate && (
+        <p class="hint">There are so many values that more frequent ones may be missing.</p>
+      )}
     </>
   );
 }

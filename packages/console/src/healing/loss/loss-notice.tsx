@@ -52,7 +52,7 @@ export function LossExtent({
         <Table head={['Partition', 'Records lost', 'Among the ids']}>
           {partitions.map((range) => (
             <tr key={range.partitionId}>
-              <th scope="row">
+              <th scope="row" class="names">
                 <a href={`#/partitions/${range.partitionId}`}>{range.partitionId}</a>
               </th>
               <td>

@@ -29,7 +29,7 @@ export function VerificationTable({
           const equal = replicas.length === 1 ? 'one copy' : `${replicas.length} equal`;
           return (
             <tr key={partitionId}>
-              <th scope="row" class="whole">
+              <th scope="row" class="names">
                 <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
               </th>
               <td>

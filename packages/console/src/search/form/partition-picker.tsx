@@ -1,9 +1,9 @@
-/** Partitions are picked from a list, or typed as names and `prefix*` with commas between them. */
+/** Partitions are picked from a list, or typed as names and `prefix*` with commas or spaces between them. */
 import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { Combobox } from '../../parts/combobox.tsx';
 import { usePermissions } from '../../permissions.ts';
-import { toggled } from '../address.ts';
+import { patternsIn, toggled } from '../address.ts';
 import { useQuery } from '../use-query.ts';
 
 const ALL = 'All partitions';
@@ -20,9 +20,9 @@ export function PartitionPicker({ value, onInput, onPick }: PartitionPickerProps
   const may = usePermissions();
   const [isOpen, setIsOpen] = useState(false);
   const [isTyping, setIsTyping] = useState(false);
-  const parts = value === '*' ? [] : value.replace(/\s/g, '').split(',');
-  const typed = (isTyping && parts.pop()?.replace('*', '')) || '';
-  const chosen = parts.filter((part) => part !== '');
+  const chosen = value === '*' ? [] : patternsIn(value);
+  const isInName = isTyping && value.endsWith(chosen.at(-1) ?? '');
+  const typed = (isInName && chosen.pop()?.replace('*', '')) || '';
   const { value: names = [] } = useQuery(isOpen ? () => namesWith(typed) : undefined, [typed]);
   const options = [...(typed === '' ? [ALL] : []), ...names.filter((name) => may.partition('read', name))]
     .slice(0, SHOWN_MAX)

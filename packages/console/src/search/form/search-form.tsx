@@ -3,7 +3,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../../failure.ts';
 import { instant } from '../../format-numbers-and-times.ts';
 import { isoIn, useZone } from '../../time-zone.ts';
-import { type Address, timeOf } from '../address.ts';
+import { type Address, patternsIn, timeOf } from '../address.ts';
 import { PartitionPicker } from './partition-picker.tsx';
 import { QueryBox } from './query-box.tsx';
 
@@ -47,7 +47,7 @@ export function SearchForm({ address, shownFields, failure, onSubmit }: SearchFo
   };
   const submit = (event: Event) => {
     event.preventDefault();
-    run({ partition: draft.partition.replace(/\s/g, '') });
+    run({ partition: patternsIn(draft.partition).join() });
   };
   // An age is shown as the time that it meant at first, or every render would move the input's text.
   const shownMs = useMemo(() => Math.floor(Date.now() / 1000) * 1000, [from, to]);

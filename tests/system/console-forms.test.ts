@@ -207,7 +207,7 @@ describe('console: retention', { timeout: 60_000 }, () => {
     await client.consumers.reset('consumed', 'mailer', { to: 'end' });
     await write('consumed', entries(26, 30));
     await using page = await open('partitions/consumed');
-    await texts(page, 'tbody td:not(.number):nth-child(2)').toEqual(['stopped ', 'stopped ']);
+    await texts(page, 'tbody .number').toEqual(['30', '5']);
     const warning = (records: number) =>
       `The consumer billing is behind, and may miss up to ${records} records.`;
     await button(page, 'Trim').click();

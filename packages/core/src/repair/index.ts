@@ -122,7 +122,7 @@ export {
   hintWithout,
 } from './hints/hinted-records.ts';
 export { planReplay } from './hints/replay-plan.ts';
-export { DOWNTIME_REASONS, withSharedDowntimes } from './history/downtimes.ts';
+export { DOWNTIME_REASONS, SIGN_OF_LIFE_MS, withSharedDowntimes } from './history/downtimes.ts';
 export {
   ENTRY_KINDS,
   ENTRY_PARTITIONS_MAX,
@@ -131,6 +131,7 @@ export {
   NOTHING_SHARED,
   type PartitionCount,
   totalOf,
+  UNACKNOWLEDGED,
 } from './history/entries.ts';
 export { HISTORY_ENTRIES_MAX, HistoryLog, type Observation } from './history/history-log.ts';
 export {

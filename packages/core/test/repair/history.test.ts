@@ -10,6 +10,7 @@ import {
   mergeEntries,
   NOTHING_SHARED,
   type Observation,
+  UNACKNOWLEDGED,
   withDepartures,
   withOpenOutages,
   withSharedDowntimes,
@@ -332,4 +333,74 @@ test('history: the times of an observer that does not correct its clock are corr
   n1.adopt(n2.entries(0));
   const merged = mergeEntries(new Map([['n1', n1.entries(0)]]), (node) => (node === 'n2' ? 900_000 : 0));
   expect(incidentsOf(merged)).toMatchObject([{ startMs: 0, durationMs: 5000 }]);
+});
+
+test.each([
+  [4000, /missed 4,000 records\. .+ 100 other records got a hint, but needed no repair\./],
+  [4060, /missed 4,060 records\. .+ 40 other records got a hint/],
+])('history: a write that got a hint and arrived anyway is not missed (%i)', (missed, summary) => {
+  const logs = outage();
+  logs.n1.event({ kind: 'hints-stored', node: 'n3', reason: UNACKNOWLEDGED, counts: counts(100) }, 42_500);
+  logs.n3.event({ kind: 'hints-replayed', node: 'n3', counts: counts(missed - 4000) }, 43_000);
+  proveAll(logs, 46_000);
+  expect(summaries(logs)).toEqual([expect.stringMatching(summary)]);
+});
+
+test('history: corruption explains a difference in its own partition only', () => {
+  const logs = threeLogs();
+  logs.n2.event({ kind: 'corruption-repaired', node: 'n2', counts: counts(9) }, 0);
+  for (const node of ['n1', 'n3']) logs.n2.event({ kind: 'difference-found', node, counts: counts(0) }, 500);
+  expect(incidents(logs)).toMatchObject([{ kind: 'corruption', nodes: ['n2'], entries: { length: 3 } }]);
+  logs.n1.event({ kind: 'difference-found', node: 'n2', counts: counts(0, 'other') }, 600);
+  expect(incidents(logs)).toMatchObject([{ kind: 'divergence' }, { kind: 'corruption' }]);
+});
+
+test('history: a difference belongs to the outage in which records were missed', () => {
+  const logs = threeLogs();
+  during(logs.n2, { ...DOWN, node: 'n1' }, [0, 5000]);
+  during(logs.n2, DOWN, [1000, 5000]);
+  logs.n3.event({ kind: 'difference-found', node: 'n1', counts: counts(0) }, 6000);
+  logs.n3.event({ kind: 'merkle-repair', node: 'n3', counts: counts(8) }, 6500);
+  expect(summaries(logs)).toEqual([expect.stringContaining('missed 8 records'), 'n1 was down for 5.0 s.']);
+});
+
+/** Each node crashes and starts at these seconds. Its last saved sign of life is from second 0. */
+function crashes(times: Record<'n1' | 'n2' | 'n3', [number, number]>) {
+  const logs = threeLogs();
+  for (const observer of ['n1', 'n2', 'n3'] as const) {
+    const [crashed, started] = times[observer];
+    const before = new HistoryLog(observer, `old-${observer}`);
+    for (const [node, [at]] of Object.entries(times))
+      if (at < crashed) before.holds({ ...DOWN, node }, at * 1000);
+    logs[observer].adopt(before.entries(0));
+    logs[observer].downtime('crashed', 0, started * 1000);
+  }
+  const all = () => Object.values(logs).flatMap((log) => log.entries(0));
+  const told = () =>
+    incidentsOf(withSharedDowntimes(all(), Object.keys(logs)))
+      .map(({ summary }) => summary)
+      .sort();
+  return { logs, told };
+}
+
+test('history: nodes that crash or start a few seconds apart keep their own outages', () => {
+  expect(crashes({ n1: [1, 20], n2: [1, 21], n3: [1, 22] }).told()).toEqual([
+    'All nodes were down for up to 20 s.',
+  ]);
+  expect(crashes({ n1: [0, 20], n2: [3, 23], n3: [4, 26] }).told()).toEqual([
+    'All nodes were down for up to 17 s.',
+    'n1 was down for up to 20 s.',
+    'n2 was down for up to 23 s.',
+    'n3 was down for up to 26 s.',
+  ]);
+});
+
+test('history: a node that missed writes before all crashed was down once, for its whole downtime', () => {
+  const { logs, told } = crashes({ n1: [2, 21], n2: [2, 20], n3: [1, 20] });
+  logs.n1.event({ kind: 'hints-stored', node: 'n3', counts: counts(5) }, 1500);
+  during(logs.n1, { ...DOWN, isPartial: true }, [21_000, 21_200]);
+  expect(told()).toEqual([
+    'All nodes were down for up to 19 s.',
+    'n3 was down for up to 20 s and missed 5 records.',
+  ]);
 });

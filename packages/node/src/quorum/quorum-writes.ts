@@ -221,7 +221,7 @@ function writePorts(
       await runtime.nextIteration();
       const work = { node: peers.self, parts: () => buffersOf(groups) };
       outcome = await traced.run('store', work, () => applyWith(groups, kept));
-      hints.counts.stored(kept);
+      hints.counts.stored(kept, (target) => !peers.isAlive(target));
     } catch (thrown) {
       outcome = toMendlogError(thrown);
     }

@@ -282,6 +282,29 @@ test(
   TIMEOUT_MS,
 );
 
+test(
+  'history: a node that starts with hints for a peer allows time to connect before it records the peer as down',
+  async () => {
+    await using cluster = await BareCluster.start(3);
+    await cluster.stop('n3');
+    await cluster.client('n1').partition('logs').appendAll(lines(5));
+    await cluster.stopAll();
+    await cluster.startAll({}, ['n1', 'n2']);
+    const sightings = async (id: string) => {
+      const { entries } = await cluster.ask(id, (call) => call.peer.healingEntries.query());
+      return entries.filter(({ kind, isOngoing }) => kind === 'node-down' && isOngoing);
+    };
+    const found = await eventually(
+      'the outage to be recorded',
+      async () => (await Promise.all(['n1', 'n2'].map(sightings))).flat(),
+      (seen) => seen.length > 0,
+      25_000,
+    );
+    expect(found[0]?.durationMs).toBeGreaterThanOrEqual(5000);
+  },
+  TIMEOUT_MS,
+);
+
 test('history: a single node has its downtime', async () => {
   await using cluster = await BareCluster.start(1);
   await cluster.stop('n1');

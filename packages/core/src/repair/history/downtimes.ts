@@ -2,10 +2,15 @@
  * A downtime is a `node-down` entry that a node records about itself when it starts. It matters only where no peer
  * saw the whole outage, above all when every node was down.
  */
-import { endOf, type HistoryEntry, NEAR_MS, ofKind } from './entries.ts';
+import { endOf, type HistoryEntry, ofKind } from './entries.ts';
 
 /** The values of a downtime's `reason`. After a crash, the downtime starts at the node's last sign of life. */
 export const DOWNTIME_REASONS = { stopped: 'stopped', crashed: 'crashed' } as const;
+
+/** How often a node saves a sign of life. */
+export const SIGN_OF_LIFE_MS = 5000;
+/** Nodes count as stopped and started together if their downtimes differ by no more than this. */
+const TOGETHER_MS = 2500;
 
 /** The suffixes added to `reason` for a period in which several nodes were down together. */
 const WITH_ALL = ' with all nodes';
@@ -25,7 +30,7 @@ export const isSharedDowntime = (entry: HistoryEntry): boolean =>
 /**
  * Returns the entries without the downtimes that a peer also recorded. Where the remaining downtimes of several nodes
  * overlap and no other node was watching, adds an entry per node for the shared period. That entry replaces the node's
- * own downtime unless the node was down for much longer.
+ * own downtime unless the node was down for longer, or missed writes.
  */
 export function withSharedDowntimes(
   entries: readonly HistoryEntry[],
@@ -44,7 +49,9 @@ export function withSharedDowntimes(
   for (const [i, endMs] of ends.entries()) {
     const down = unseen.filter((entry) => entry.startMs < endMs && endMs <= endOf(entry));
     const nodes = new Set(down.map(({ node }) => node));
-    const startMs = Math.max(...down.map((entry) => entry.startMs));
+    // What a node recorded before its crash may be later than its last saved sign of life.
+    const lastSeen = others.filter((seen) => nodes.has(seen.observer) && endOf(seen) + TOGETHER_MS < endMs);
+    const startMs = Math.max(...down.map((entry) => entry.startMs), ...lastSeen.map(endOf));
     const hasAnotherStarted = startMs < (ends[i - 1] ?? 0);
     if (nodes.size < 2 || hasAnotherStarted) continue;
     if (down.some((entry) => seenAt(entry, endMs).some(({ observer }) => !nodes.has(observer)))) continue;
@@ -58,9 +65,21 @@ export function withSharedDowntimes(
         startMs,
         durationMs,
       });
-      // A node that was down for much longer also has an outage of its own.
-      if (entry.durationMs - durationMs <= NEAR_MS) alone.delete(entry);
+      if (!hasOwnOutage(entry, durationMs, others)) alone.delete(entry);
     }
   }
   return [...others, ...alone, ...shared];
+}
+
+/** Whether a node missed writes during its downtime, or was certainly down for longer than the `sharedMs` of it. */
+function hasOwnOutage(downtime: HistoryEntry, sharedMs: number, others: readonly HistoryEntry[]): boolean {
+  const { node, startMs } = downtime;
+  const during = others.filter(
+    (seen) => seen.node === node && startMs <= seen.startMs && seen.startMs <= endOf(downtime),
+  );
+  const downByMs = Math.min(
+    startMs + (isCrash(downtime) ? SIGN_OF_LIFE_MS : 0),
+    ...ofKind(during, 'node-down').map((seen) => seen.startMs),
+  );
+  return ofKind(during, 'hints-stored').length > 0 || endOf(downtime) - downByMs > sharedMs + TOGETHER_MS;
 }

@@ -77,6 +77,12 @@ export const isCorruption = ({ kind }: HistoryEntry): boolean =>
 export const needsVerification = (entry: HistoryEntry): boolean =>
   entry.kind !== 'replicas-equal' && entry.kind !== 'repair-paused' && entry.kind !== 'records-erased';
 
+/**
+ * The reason of a `hints-stored` entry whose target was not known to be down. The target may have received the records
+ * all the same, before it crashed or after the coordinator had stopped waiting.
+ */
+export const UNACKNOWLEDGED = 'unacknowledged';
+
 /** The reason of a `replicas-equal` entry whose observer had nothing to compare. */
 export const NOTHING_SHARED = 'no shared partitions';
 

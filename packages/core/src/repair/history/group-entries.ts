@@ -13,6 +13,7 @@ import {
   NEAR_MS,
   needsVerification,
   ofKind,
+  type PartitionCount,
   pairOf,
 } from './entries.ts';
 import { isConsequence, isOwed, missedIn, partOwedTo, remainderOf } from './owed-records.ts';
@@ -84,13 +85,15 @@ class Group {
 
   /**
    * Whether a `difference-found` entry belongs to this incident. A comparison does not tell which of its two nodes
-   * lacks records, so the incident may be about either.
+   * lacks records, so the incident may be about either. Corruption explains only a difference in its own partitions.
    */
   explains(difference: HistoryEntry): boolean {
-    const { first } = this;
+    const { first, entries } = this;
+    const isCorrupt = ({ partitionId }: PartitionCount): boolean =>
+      entries.some(({ partitions }) => partitions.some((count) => count.partitionId === partitionId));
     return (
       needsVerification(first) &&
-      !isCorruption(first) &&
+      (!isCorruption(first) || difference.partitions.every(isCorrupt)) &&
       !isSharedDowntime(first) &&
       (first.node === difference.node || first.node === difference.observer) &&
       first.startMs - NEAR_MS <= endOf(difference) &&
@@ -126,11 +129,10 @@ export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][]
     const owed = known.filter((one) => isOwed(one.entries) && !one.isProvenAt(entry.startMs));
     open.set(subjectOf(entry), [group, ...owed.slice(0, OWED_INCIDENTS_MAX)]);
   }
-  for (const entry of ofKind(sorted, 'difference-found'))
-    addTo(
-      groups.find((group) => group.explains(entry) && !group.entries.every(isShutdown)),
-      entry,
-    );
+  for (const entry of ofKind(sorted, 'difference-found')) {
+    const causes = groups.filter((group) => group.explains(entry) && !group.entries.every(isShutdown));
+    addTo(causes.find((group) => group.entries.some(isDelivery)) ?? causes[0], entry);
+  }
   return groups
     .filter((group) => !group.entries.every(isShutdown))
     .sort((a, b) => byStart(a.first, b.first))

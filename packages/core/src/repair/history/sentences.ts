@@ -13,6 +13,7 @@ import {
   ofKind,
   periodsOf,
   totalOf,
+  UNACKNOWLEDGED,
 } from './entries.ts';
 import { counted, duration, listed, number } from './phrases.ts';
 
@@ -60,12 +61,13 @@ const partitions = (entries: Entries): string =>
 
 /** Describes how long the entries lasted, such as "for 12 s". Time that several observers have seen counts once. */
 function lasting(entries: Entries): string {
-  const periods = periodsOf(entries);
-  const totalMs = periods.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  const totalMs = periodsOf(entries).reduce((sum, { durationMs }) => sum + durationMs, 0);
   const total = `${entries.some(isCrash) ? 'up to ' : ''}${duration(totalMs)}`;
   if (entries.every(({ isPartial }) => isPartial))
     return totalMs < GLIMPSE_MS ? 'for an unknown time' : `for at least ${total}`;
-  return periods.length === 1 ? `for ${total}` : `${periods.length} times for ${total} in all`;
+  // A partly observed period may be part of another, as when a restarted node has yet to reach a peer that is back.
+  const times = periodsOf(entries.filter((entry) => entry.isOngoing || !entry.isPartial)).length;
+  return times === 1 ? `for ${total}` : `${times} times for ${total} in all`;
 }
 
 /** For each kind of entry, a function that describes one or more such entries in a sentence without a full stop. */
@@ -162,13 +164,25 @@ function isOwnFault(aside: HistoryEntry): boolean {
   return aside.reason === 'disk' || (aside.isOngoing && aside.reason === 'links');
 }
 
+/**
+ * Counts the records that a node has missed. Once the replicas are equal, the hints beyond the deliveries were either
+ * `needless`, as far as the node may have had their records, or are `undelivered` for an unknown reason.
+ */
+function missesIn(entries: Entries): { missed: number; needless: number; undelivered: number } {
+  const stored = ofKind(entries, 'hints-stored');
+  const delivered = totalOf(entries.filter(isDelivery));
+  const missed = Math.max(totalOf(stored), totalOf(ofKind(entries, 'hints-dropped')), delivered);
+  const surplus = isVerified(entries) ? missed - delivered : 0;
+  return surplus <= totalOf(stored.filter(({ reason }) => reason === UNACKNOWLEDGED))
+    ? { missed: missed - surplus, needless: surplus, undelivered: 0 }
+    : { missed, needless: 0, undelivered: surplus };
+}
+
 function healingClauses(entries: Entries): string[] {
   const deliveries = entries.filter(isDelivery);
   const isRemoved = entries.some(({ reason }) => reason === 'removed');
   const [outage, recovery] = [clause(entries, 'node-down'), clause(entries, 'recovery')];
-  const hinted = [ofKind(entries, 'hints-stored'), ofKind(entries, 'hints-dropped')];
-  const missed = Math.max(...hinted.map((alike) => totalOf(alike)), totalOf(deliveries));
-  const undelivered = isVerified(entries) ? missed - totalOf(deliveries) : 0;
+  const { missed, needless, undelivered } = missesIn(entries);
   const namesMissed = !recovery && missed > 0 && (outage !== '' || deliveries.length > 0);
   const subject = outage ? `${outage} and` : nodes(deliveries);
   const causes = [
@@ -188,6 +202,9 @@ function healingClauses(entries: Entries): string[] {
     clause(entries, 'hints-dropped'),
     deliveries.length > 0 ? deliveryClause(deliveries, namesMissed) : clause(entries, 'difference-found'),
     namesMissed && undelivered > 0 ? `${counted(undelivered)} ${UNDELIVERED}` : '',
+    namesMissed && needless > 0
+      ? `${counted(needless, 'other record')} got a hint, but needed no repair`
+      : '',
     isRemoved ? 'The node was removed from the cluster' : '',
   ];
 }

@@ -2,13 +2,11 @@
  * Records the last time at which this node was running, so that its next start can add the downtime to the healing
  * history.
  */
-import { DOWNTIME_REASONS } from '@mendlog/core/repair';
+import { DOWNTIME_REASONS, SIGN_OF_LIFE_MS } from '@mendlog/core/repair';
 import { z } from 'zod';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.ts';
 import type { Replica } from '../../replica/replica-lifecycle.ts';
 import type { OpenSideFile, SideFilePort } from './side-files.ts';
-
-const SAVE_MS = 5000;
 
 const Uptime = z.object({
   format: z.literal(1),
@@ -48,7 +46,8 @@ export class UptimeFile {
 
   async saveIfDue(): Promise<void> {
     const nowMs = this.#parts.runtime.now();
-    if (nowMs >= this.#dueMs && (await this.#file.save(this.#content(false)))) this.#dueMs = nowMs + SAVE_MS;
+    if (nowMs >= this.#dueMs && (await this.#file.save(this.#content(false))))
+      this.#dueMs = nowMs + SIGN_OF_LIFE_MS;
   }
 
   close(): Promise<void> {

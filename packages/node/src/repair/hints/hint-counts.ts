@@ -59,12 +59,12 @@ export class HintCounts {
     this.#carriedBytes -= carriedBytes(hints);
   }
 
-  /** Counts reserved hints once they are flushed. */
-  stored(hints: readonly HintBatch[]): void {
+  /** Counts reserved hints once they are flushed. `isMissedBy` says whether a target is known to lack the records. */
+  stored(hints: readonly HintBatch[], isMissedBy: (target: string) => boolean = () => false): void {
     for (const hint of hints) {
       this.#totals.stored += hintedRecords(hint);
       this.#count(hint, 1);
-      this.#recorder?.hintStored(hint);
+      this.#recorder?.hintStored(hint, isMissedBy(hint.target));
     }
   }
 

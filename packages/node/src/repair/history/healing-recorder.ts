@@ -7,6 +7,7 @@ import {
   type Observation,
   type PartitionCount,
   totalOf,
+  UNACKNOWLEDGED,
 } from '@mendlog/core/repair';
 import type { Clocks } from '../../peers/clock-skew.ts';
 import type { CommonParts } from '../../peers/common-parts.ts';
@@ -73,8 +74,10 @@ export class HealingRecorder {
     else if (this.log.holds(seen, this.nowMs)) this.#options.onEvent(seen.kind, totalOf(seen.counts ?? []));
   }
 
-  hintStored(hint: HintBatch): void {
-    this.event({ kind: 'hints-stored', node: hint.target, counts: hintCounts(hint) });
+  /** `isMissed` means that the target is known to lack the records. */
+  hintStored(hint: HintBatch, isMissed: boolean): void {
+    const reason = isMissed ? undefined : UNACKNOWLEDGED;
+    this.event({ kind: 'hints-stored', node: hint.target, reason, counts: hintCounts(hint) });
   }
 
   /** Records that a hint's records were dropped. If only some were, `rest` is the hint with the others. */

@@ -4,6 +4,8 @@ import type { HealingRecorder } from './healing-recorder.ts';
 
 /** How long after this node's start a peer that has not been seen yet is recorded as down. Nodes start in any order. */
 const START_GRACE_MS = 30_000;
+/** The same for a peer that has hints waiting. Until then, this node may not have connected to it although it is up. */
+const CONNECT_GRACE_MS = 5000;
 
 export interface OutageParts {
   readonly peers: Peers;
@@ -41,11 +43,11 @@ export class OutageWatcher {
       this.#end(node, 'removed');
       this.#processes.delete(node);
     }
-    const isOverdue = this.#uptimeMs() > START_GRACE_MS;
     for (const node of isMember ? peers.nodeIds : []) {
       if (peers.isAlive(node)) continue;
       const wasUp = this.#processes.has(node);
-      const isMissed = isOverdue || hints.counts.pendingFor(node) > 0;
+      const isMissed =
+        this.#uptimeMs() > (hints.counts.pendingFor(node) > 0 ? CONNECT_GRACE_MS : START_GRACE_MS);
       if (!wasUp && !(this.#expected.includes(node) && isMissed)) continue;
       this.#down.add(node);
       recorder.state(true, {

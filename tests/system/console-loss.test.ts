@@ -72,7 +72,7 @@ describe('console after damage', { timeout: 120_000 }, () => {
     expect((await client.cluster.losses()).losses).toMatchObject([{ status: 'lost' }]);
     await button(page, 'Acknowledge').click();
     await button(page, 'Acknowledge loss').click();
-    await heading(page, 'All replicas are equal');
+    await heading(page, 'Some records cannot be read');
     await page
       .locator('.timeline > li', { hasText: 'loss acknowledged' })
       .getByText(/^34,000 records of orders/)

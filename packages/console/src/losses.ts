@@ -12,6 +12,9 @@ export function lossIn(losses: readonly Loss[], name: string): string | undefine
   return isPossible ? 'may have lost data' : undefined;
 }
 
+/** The label of a partition that keeps corrupt records whose loss was acknowledged. */
+export const UNREADABLE = 'has unreadable records';
+
 /** Converts the UTC times in a sentence from a node, about a loss or a job, to the viewer's time zone. */
 export function withLocalTimes(text: string): string {
   return text.replace(/(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d:\d\d)(?: UTC)?|T([\d:.]+)Z)/g, (_, day, spoken, iso) =>

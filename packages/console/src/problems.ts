@@ -8,6 +8,8 @@ import { withLocalTimes } from './losses.ts';
 export interface Problem {
   readonly what: string;
   readonly todo: string;
+  /** What to show instead of `todo` for the first seconds, in which the problem usually ends by itself. */
+  readonly atFirst?: string;
   readonly isSevere?: boolean;
   readonly delaysRepair?: boolean;
   readonly isOutage?: boolean;
@@ -123,10 +125,7 @@ export function problemsOf(
     if (withoutVote !== undefined)
       problems.push({
         what: `${id} is recovering ${counted(withoutVote.partitions, 'partition')}.`,
-        todo:
-          withoutVote.waitsFor.length > 0
-            ? `It is waiting for ${listed(withoutVote.waitsFor)}.`
-            : 'It counts toward quorums again once it has recovered.',
+        todo: stateOfRecovery(node, health),
         delaysRepair: true,
       });
     problems.push(...partialFailuresOf(node));
@@ -188,19 +187,36 @@ function suspectDisksOf({ nodes, losses = [] }: Health, history: readonly Observ
 function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
   if (!isRepairPaused) return [];
   const paused = nodes.filter((node) => node.isRepairPaused).map(({ id }) => id);
-  const held = new Set(
-    nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []).map((job) => job.partitionId),
-  );
   const isPartial = paused.length > 0 && paused.length < nodes.filter(({ status }) => status === 'UP').length;
-  const isHeld = paused.length === 0 && held.size > 0;
-  const subject = isHeld ? `Repair of ${few([...held])}` : 'Repair';
-  return [
-    {
-      what: `${subject} is paused${isPartial ? ` on ${few(paused)}` : ''}.`,
-      todo: `Hints and read repair continue. Other differences remain until it is resumed.${isHeld ? ' After a cancellation, it resumes within five minutes, or when you press Repair now.' : ''}`,
-      delaysRepair: true,
-    },
-  ];
+  const pause = (what: string, end: string): Problem => ({
+    what,
+    todo: `Hints and read repair continue. Other differences remain ${end}.`,
+    delaysRepair: true,
+  });
+  const held = heldJobsOf(nodes);
+  if (paused.length > 0 || held.length === 0)
+    return [pause(`Repair is paused${isPartial ? ` on ${few(paused)}` : ''}.`, 'until it is resumed')];
+  return [...Map.groupBy(held, ({ isCancelled }) => isCancelled)].map(([isCancelled, jobs]) => {
+    const subject = `Repair of ${few([...new Set(jobs.map(({ partitionId }) => partitionId))])}`;
+    return isCancelled
+      ? pause(`${subject} was cancelled.`, 'for up to five minutes, or until you press Repair now')
+      : pause(`${subject} is paused.`, 'until you resume the paused job');
+  });
+}
+
+const heldJobsOf = (nodes: Health['nodes']) => nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []);
+
+/** Says what a recovery waits for. While its repair is paused, that is not the peers that are up. */
+function stateOfRecovery(
+  { withoutVote, isRepairPaused }: Health['nodes'][number],
+  { nodes }: Health,
+): string {
+  const { waitsFor = [], first = [] } = withoutVote ?? {};
+  const isPaused = isRepairPaused || heldJobsOf(nodes).some(({ partitionId }) => first.includes(partitionId));
+  const isDown = (id: string) => nodes.some((node) => node.id === id && node.status === 'DOWN');
+  const awaited = isPaused ? [...waitsFor.filter(isDown), 'repair to be resumed'] : waitsFor;
+  if (awaited.length === 0) return 'It counts toward quorums again once it has recovered.';
+  return `It is waiting for ${listed(awaited)}.`;
 }
 
 function partialFailuresOf({ id, flushes, threadPool, links = [] }: Health['nodes'][number]): Problem[] {
@@ -227,6 +243,7 @@ function partialFailuresOf({ id, flushes, threadPool, links = [] }: Health['node
       problems.push({
         what: `${id} cannot reach ${to}.`,
         todo: `Check the firewalls between them, and the address that ${id} has for ${to}.`,
+        atFirst: 'That is normal for a few seconds when a node starts or stops.',
       });
   }
   return problems;

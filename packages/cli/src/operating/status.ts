@@ -105,9 +105,11 @@ function problems(node: NodeHealth, nodes: readonly NodeHealth[]): string[] {
   const { withoutVote, clockAheadMs = 0, disk, flushes, threadPool, links = [], failingTasks = [] } = node;
   const { steppedAside, corruptRecords, unappliedZone, awaitedPeers, pausedJobs } = node;
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
-  const awaited = (withoutVote?.waitsFor ?? []).map((nodeId) =>
-    nodes.some(({ id, status }) => id === nodeId && status === 'DOWN') ? `${nodeId} (down)` : nodeId,
-  );
+  const awaited = (withoutVote?.waitsFor ?? []).flatMap((nodeId) => {
+    if (nodes.some(({ id, status }) => id === nodeId && status === 'DOWN')) return `${nodeId} (down)`;
+    // While repair is paused, a recovery waits for that, and not for the peers that are up.
+    return node.isRepairPaused ? [] : nodeId;
+  });
   const isFounding = withoutVote?.isFounding;
   return [
     node.refusal,

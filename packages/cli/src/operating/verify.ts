@@ -127,6 +127,8 @@ async function printTimes(
     },
     options,
   );
+  for (const { partitionId } of rows.filter(({ hasUnreadable }) => hasUnreadable))
+    say(`${partitionId} has unreadable records, whose loss was acknowledged`);
   if (page.unreachable !== undefined)
     say(`${page.unreachable.join(', ')} cannot be reached: partitions stored only there are not listed`);
   return 0;

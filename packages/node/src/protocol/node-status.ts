@@ -47,7 +47,17 @@ export const NodeTotalsShape = z.object({
    * The number of repair jobs that are paused individually or held back after a cancellation, and the first few.
    */
   pausedJobs: z
-    .object({ count: z.int(), first: z.array(z.object({ jobId: z.string(), partitionId: PartitionId })) })
+    .object({
+      count: z.int(),
+      first: z.array(
+        z.object({
+          jobId: z.string(),
+          partitionId: PartitionId,
+          /** Present if the partition is held back after a cancellation, which ends by itself. */
+          isCancelled: z.literal(true).optional(),
+        }),
+      ),
+    })
     .optional(),
   /** Why the disk rejects some or all writes. Absent while it is writable. */
   disk: z.enum(DISK_TROUBLES).optional(),

@@ -60,6 +60,7 @@ export interface PartitionVerification {
   readonly verifiedAtMs: number;
   readonly scrubbedAtMs: number;
   readonly isCurrent: boolean;
+  readonly hasUnreadable?: true;
 }
 
 const TimeOrNever = z.string().nullable();
@@ -70,6 +71,8 @@ export const ProofStatusShape = z.object({
   stale: z.int(),
   neverVerified: z.int(),
   neverScrubbed: z.int(),
+  /** The number of partitions that have `hasUnreadable`. Absent if there are none. */
+  unreadable: z.int().optional(),
   /** The earliest `verifiedAt` of all partitions. Null if one was never verified, or there are no partitions. */
   oldestVerifiedAt: TimeOrNever,
   /** The earliest `scrubbedAt` of all partitions. Null if one was never scrubbed, or there are no partitions. */
@@ -84,6 +87,8 @@ export const ProofStatusShape = z.object({
       scrubbedAt: TimeOrNever,
       /** Whether the partition was verified within seconds, and nothing has cast doubt on that since. */
       isCurrent: z.boolean(),
+      /** Present while the partition keeps corrupt records whose loss was acknowledged. Reading them fails. */
+      hasUnreadable: z.literal(true).optional(),
     }),
   ),
   next: z.string().optional(),

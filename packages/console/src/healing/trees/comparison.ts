@@ -11,10 +11,12 @@ export interface Subject {
   readonly pair?: readonly [string, string];
 }
 
-/** The first partition that differs, with its most and its least complete replica. */
+/** The first partition that differs, with its most and its least complete replica, which may be recovering. */
 export function worstOf(findings: Verification['partitions']): Subject | undefined {
   for (const { partitionId, replicas } of findings) {
-    const [best, ...rest] = replicas.filter(({ problem }) => !problem).sort((a, b) => a.missing - b.missing);
+    const [best, ...rest] = replicas
+      .filter(({ problem }) => !problem || problem === 'recovering')
+      .sort((a, b) => a.missing - b.missing);
     const worst = rest.at(-1);
     if (best && worst && worst.missing > 0) return { partitionId, pair: [best.node, worst.node] };
   }

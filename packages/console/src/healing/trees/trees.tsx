@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { useLive } from '../../live.ts';
-import { type Loss, lossIn } from '../../losses.ts';
+import { type Loss, lossIn, UNREADABLE } from '../../losses.ts';
 import { Card, Choice, FailureNote } from '../../parts/basics.tsx';
 import type { Verification } from '../verification/verdict.ts';
 import { type Subject, worstOf } from './comparison.ts';
@@ -45,13 +45,14 @@ export function Trees({ requested, findings, losses, down }: TreesProps) {
   }, [requested]);
 
   const partitionId = subject?.partitionId ?? '';
-  const loss = subject && lossIn(losses, partitionId);
   const placement = useLive(
     async () => subject && (await api.proof.status.query({ partitionId })),
-    30_000,
-    partitionId,
+    5000,
+    `${partitionId} ${losses.length}`,
   );
-  const replicas = placement.value?.partitions[0]?.replicas.toSorted() ?? [];
+  const [proof] = placement.value?.partitions ?? [];
+  const loss = subject && (lossIn(losses, partitionId) ?? (proof?.hasUnreadable && UNREADABLE));
+  const replicas = proof?.replicas.toSorted() ?? [];
   const [node1 = '', node2 = ''] =
     subject?.pair ?? replicas.toSorted((a, b) => Number(down.includes(a)) - Number(down.includes(b)));
   const pair = (...nodes: [string, string]) => setSubject({ partitionId, pair: nodes, isChosen: true });
@@ -92,7 +93,7 @@ export function Trees({ requested, findings, losses, down }: TreesProps) {
           the same records.
         </p>
       )}
-      {node2 !== '' && !loss && (
+      {proof && node2 !== '' && !loss && (
         <TreePairView
           key={`${partitionId} ${node1} ${node2}`}
           partitionId={partitionId}

@@ -28,8 +28,8 @@ export function useVerification(health: Health) {
   const [everyMs, setEveryMs] = useState(2000);
   const { value: status, ...poll } = useLive(async () => {
     const fetched = await api.proof.status.query({ order: order.current, limit: ROWS_MAX });
-    // Sort by name unless some partition is stale, because otherwise the oldest ones would change with every poll.
-    order.current = fetched.stale > 0 ? 'oldest' : 'name';
+    // Sort by name unless some partition needs attention, because the oldest ones change with every poll.
+    order.current = fetched.stale > 0 || fetched.unreadable ? 'oldest' : 'name';
     setEveryMs(fetched.total > 500 ? 10_000 : 2000);
     return fetched;
   }, everyMs);

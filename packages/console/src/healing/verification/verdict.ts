@@ -43,7 +43,8 @@ export function lossVerdictOf(losses: readonly Loss[]): Verdict | undefined {
 
 export function verdictOf({ status, verification, down, isPaused }: Evidence): Verdict {
   const found = verification === 'pending' ? undefined : verification;
-  const away = [...new Set([...down, ...(status.unreachable ?? [])])];
+  // The status is as outdated as the verification, and may name a node that has returned.
+  const away = [...new Set([...down, ...(verification === 'pending' ? [] : (status.unreachable ?? []))])];
   const unreachable = away.length > 0 ? `${few(away)} ${away.length === 1 ? 'is' : 'are'} unreachable.` : '';
   const last = status.oldestVerifiedAt ? `All were last equal on ${time(status.oldestVerifiedAt)}.` : '';
   const verdict = (tone: Verdict['tone'], title: string, ...details: string[]) => ({
@@ -67,6 +68,7 @@ export function verdictOf({ status, verification, down, isPaused }: Evidence): V
   }
   if (found && !found.isEqual)
     return verdict('warn', 'Not all replicas can be compared', `${findingsOf(found)}.`, last);
+  if (status.unreadable) return verdict('warn', 'Some records cannot be read', describeUnreadable(status));
   if (status.total === 0)
     return verdict('neutral', 'Nothing to compare yet', 'The first write creates a partition.');
   const scrubbed = status.oldestScrubbedAt
@@ -83,6 +85,12 @@ export function verdictOf({ status, verification, down, isPaused }: Evidence): V
   if (verification === 'pending' || equalAt === null) return verdict('neutral', COMPARING, last);
   const verified = `${counted((found ?? status).total, 'partition')} verified as of ${time(equalAt)}.`;
   return verdict('good', 'All replicas are equal', verified, scrubbed);
+}
+
+function describeUnreadable({ partitions, unreadable = 0 }: ProofStatus): string {
+  const [first] = partitions.filter(({ hasUnreadable }) => hasUnreadable);
+  const name = unreadable === 1 ? first?.partitionId : undefined;
+  return `Corrupt records remain in ${name ?? counted(unreadable, 'partition')}, and their loss was acknowledged. Reads that reach them fail until you restore them, or give them up with "mendlog erase ${name ?? 'NAME'} --unreadable".`;
 }
 
 function findingsOf({ partitions, nodes, differing }: Verification): string {
@@ -134,7 +142,7 @@ export function describeVerification(found: Verification): string {
   const { deep, losses, isEqual } = found;
   const outcome = isEqual ? 'no differences' : losses ? 'a loss is unacknowledged' : findingsOf(found);
   if (deep !== undefined) {
-    const corrupt = losses ? '' : ` ${describeCorruption(deep.corruptRecords)}`;
+    const corrupt = losses ? '' : ` ${describeCorruption(deep.corruptRecords + deep.unreadableRecords)}`;
     return `Read ${bytes(deep.bytes)} and compared ${counted(found.total, 'partition')} on ${time(found.startedAt)}: ${outcome}.${corrupt}`;
   }
   return `Compared ${counted(found.total, 'partition')} in ${number(Math.ceil(found.durationMs))} ms on ${time(found.startedAt)}: ${outcome}.`;

@@ -45,14 +45,19 @@ export class JobControl {
 
   /** A summary of the paused jobs. Undefined if no job is held back. */
   get paused(): PausedJobs | undefined {
-    const { queue } = this.#options;
+    const { queue, holds } = this.#options;
     const held = [...queue.jobs.all()]
       .filter((job) => queue.holdOn(job) !== undefined)
       .map(({ id, partition }) => ({ jobId: id, partitionId: partition }));
     for (const { jobId, partition } of this.#orphans())
       if (!held.some(({ partitionId }) => partitionId === partition))
         held.push({ jobId, partitionId: partition });
-    return held.length === 0 ? undefined : { count: held.length, first: held.slice(0, JOBS_SHOWN_MAX) };
+    const first = held
+      .slice(0, JOBS_SHOWN_MAX)
+      .map((job) =>
+        holds.of(job.partitionId)?.state === 'cancelled' ? { ...job, isCancelled: true as const } : job,
+      );
+    return held.length === 0 ? undefined : { count: held.length, first };
   }
 
   /** Pauses a job and the repair of its partition. Rejects with OVERLOADED if too many partitions are paused. */

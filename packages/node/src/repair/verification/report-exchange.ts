@@ -72,6 +72,16 @@ export class ReportExchange {
     };
   }
 
+  /** A page of this node's verification results, in name order. */
+  ownPage(request: Parameters<VerifiedTimes['page']>[0]): PartitionVerification[] {
+    const { verifiedTimes, losses } = this.#parts;
+    const acknowledged = losses.list().filter(({ status }) => status === 'acknowledged');
+    const unreadable = new Set(acknowledged.flatMap((loss) => loss.unreadable ?? []));
+    return verifiedTimes
+      .page(request)
+      .map((one) => (unreadable.has(one.partition) ? { ...one, hasUnreadable: true } : one));
+  }
+
   #problem(corruptPartitions: number): ReplicaProblem | undefined {
     const { diskMonitor, recovery, scrubber } = this.#parts;
     if (diskMonitor.problem === 'stalled') return 'disk stalled';
@@ -148,9 +158,7 @@ export class ReportExchange {
     // Consecutive pages share one entry.
     for (let from = only ?? ''; ;) {
       const request = { from, limit: only === undefined ? VERIFIED_TIMES_PER_PAGE : 1 };
-      const page =
-        (await readers.remote(node)?.proofs.query(request))?.proofs ??
-        this.#parts.verifiedTimes.page(request);
+      const page = (await readers.remote(node)?.proofs.query(request))?.proofs ?? this.ownPage(request);
       found.push(...page);
       const last = page[VERIFIED_TIMES_PER_PAGE - 1]?.partition;
       if (last === undefined || last <= from) return found;

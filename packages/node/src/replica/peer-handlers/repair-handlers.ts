@@ -84,7 +84,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
     },
     proofReport: () => replica.reportExchange.ownReport(),
     scanBytes: (request) => replica.deepScans.advance(request),
-    proofs: (page) => ({ proofs: replica.verifiedTimes.page(page) }),
+    proofs: (page) => ({ proofs: replica.reportExchange.ownPage(page) }),
     verified: (result) => replica.verifiedTimes.verified(result),
     placeholders: ({ partition, versions }) => ({
       placeholders: store.integrity.placeholders(partition, versions),

@@ -16,8 +16,10 @@ interface Page {
 export function statusPage(collected: Collected, { order, limit, cursor = '' }: Page): ProofStatus {
   const { unreachable, replicasOf } = collected;
   const all = merged(collected).sort((a, b) => (a.partition < b.partition ? -1 : 1));
-  if (order === 'oldest')
-    all.sort((a, b) => Number(a.isCurrent) - Number(b.isCurrent) || a.verifiedAtMs - b.verifiedAtMs);
+  const rank = ({ hasUnreadable, isCurrent }: PartitionVerification) =>
+    hasUnreadable ? 0 : isCurrent ? 2 : 1;
+  if (order === 'oldest') all.sort((a, b) => rank(a) - rank(b) || a.verifiedAtMs - b.verifiedAtMs);
+  const unreadable = all.filter(({ hasUnreadable }) => hasUnreadable).length;
   const left = all.filter(({ partition }) => partition > cursor);
   const next = order === 'name' && left.length > limit ? left[limit - 1]?.partition : undefined;
   const oldest = (time: 'verifiedAtMs' | 'scrubbedAtMs') =>
@@ -27,14 +29,15 @@ export function statusPage(collected: Collected, { order, limit, cursor = '' }: 
     stale: all.filter(({ isCurrent }) => !isCurrent).length,
     neverVerified: all.filter(({ verifiedAtMs }) => verifiedAtMs === 0).length,
     neverScrubbed: all.filter(({ scrubbedAtMs }) => scrubbedAtMs === 0).length,
+    ...(unreadable > 0 && { unreadable }),
     oldestVerifiedAt: oldest('verifiedAtMs'),
     oldestScrubbedAt: oldest('scrubbedAtMs'),
-    partitions: left.slice(0, limit).map(({ partition, verifiedAtMs, scrubbedAtMs, isCurrent }) => ({
+    partitions: left.slice(0, limit).map(({ partition, verifiedAtMs, scrubbedAtMs, ...state }) => ({
       partitionId: partition,
       replicas: [...replicasOf(partition)],
       verifiedAt: shown(verifiedAtMs),
       scrubbedAt: shown(scrubbedAtMs),
-      isCurrent,
+      ...state,
     })),
     ...(next !== undefined && { next }),
     ...(unreachable.length > 0 && { unreachable }),
@@ -56,6 +59,7 @@ function merged({ proofs, unreachable, replicasOf }: Collected): PartitionVerifi
       scrubbedAtMs: Math.min(one.scrubbedAtMs, other.scrubbedAtMs),
       isCurrent:
         one.isCurrent && other.isCurrent && !unreachable.some((node) => replicasOf(partition).includes(node)),
+      ...((one.hasUnreadable || other.hasUnreadable) && { hasUnreadable: true }),
     });
   }
   return [...byName.values()];

@@ -383,8 +383,8 @@ function crashes(times: Record<'n1' | 'n2' | 'n3', [number, number]>) {
   return { logs, told };
 }
 
-test('history: nodes that crash or start a few seconds apart keep their own outages', () => {
-  expect(crashes({ n1: [1, 20], n2: [1, 21], n3: [1, 22] }).told()).toEqual([
+test('history: nodes that crash a few seconds apart keep their own outages', () => {
+  expect(crashes({ n1: [1, 20], n2: [1, 21], n3: [1, 28] }).told()).toEqual([
     'All nodes were down for up to 20 s.',
   ]);
   expect(crashes({ n1: [0, 20], n2: [3, 23], n3: [4, 26] }).told()).toEqual([

@@ -2,15 +2,15 @@
  * A downtime is a `node-down` entry that a node records about itself when it starts. It matters only where no peer
  * saw the whole outage, above all when every node was down.
  */
-import { endOf, type HistoryEntry, ofKind } from './entries.ts';
+import { endOf, type HistoryEntry, NEAR_MS, ofKind } from './entries.ts';
 
 /** The values of a downtime's `reason`. After a crash, the downtime starts at the node's last sign of life. */
 export const DOWNTIME_REASONS = { stopped: 'stopped', crashed: 'crashed' } as const;
 
 /** How often a node saves a sign of life. */
 export const SIGN_OF_LIFE_MS = 5000;
-/** Nodes count as stopped and started together if their downtimes differ by no more than this. */
-const TOGETHER_MS = 2500;
+/** Nodes count as stopped together if they did so within this time. */
+const TOGETHER_MS = 2000;
 
 /** The suffixes added to `reason` for a period in which several nodes were down together. */
 const WITH_ALL = ' with all nodes';
@@ -57,7 +57,10 @@ export function withSharedDowntimes(
     if (down.some((entry) => seenAt(entry, endMs).some(({ observer }) => !nodes.has(observer)))) continue;
     const scope = members.every((node) => nodes.has(node)) ? WITH_ALL : WITH_OTHERS;
     const durationMs = endMs - startMs;
-    for (const entry of down) {
+    const known = down.map((entry) => ({ entry, ...evidenceOn(entry, others) }));
+    // Nodes that stopped together may need some time to start, and are still one outage.
+    const marginMs = known.every(({ downByMs }) => startMs - downByMs <= TOGETHER_MS) ? NEAR_MS : TOGETHER_MS;
+    for (const { entry, downByMs, hasMissedWrites } of known) {
       shared.push({
         ...entry,
         id: `${entry.id}-${startMs}`,
@@ -65,14 +68,17 @@ export function withSharedDowntimes(
         startMs,
         durationMs,
       });
-      if (!hasOwnOutage(entry, durationMs, others)) alone.delete(entry);
+      if (!hasMissedWrites && endOf(entry) - downByMs <= durationMs + marginMs) alone.delete(entry);
     }
   }
   return [...others, ...alone, ...shared];
 }
 
-/** Whether a node missed writes during its downtime, or was certainly down for longer than the `sharedMs` of it. */
-function hasOwnOutage(downtime: HistoryEntry, sharedMs: number, others: readonly HistoryEntry[]): boolean {
+/** Returns the time by which a node was certainly down, and whether it missed writes during its downtime. */
+function evidenceOn(
+  downtime: HistoryEntry,
+  others: readonly HistoryEntry[],
+): { downByMs: number; hasMissedWrites: boolean } {
   const { node, startMs } = downtime;
   const during = others.filter(
     (seen) => seen.node === node && startMs <= seen.startMs && seen.startMs <= endOf(downtime),
@@ -81,5 +87,5 @@ function hasOwnOutage(downtime: HistoryEntry, sharedMs: number, others: readonly
     startMs + (isCrash(downtime) ? SIGN_OF_LIFE_MS : 0),
     ...ofKind(during, 'node-down').map((seen) => seen.startMs),
   );
-  return ofKind(during, 'hints-stored').length > 0 || endOf(downtime) - downByMs > sharedMs + TOGETHER_MS;
+  return { downByMs, hasMissedWrites: ofKind(during, 'hints-stored').length > 0 };
 }

@@ -300,7 +300,10 @@ describe('console: tokens', { timeout: 60_000 }, () => {
 
   test("a failure of an application's login hook signs nobody out", async () => {
     let isFailing = false;
-    const handler = node.handler('/logs', {
+    // Such a mount closes the port of its node, so the shared one cannot be used.
+    using folder = temporaryFolder();
+    await using own = await createNode({ dataDir: folder.path, listen: '127.0.0.1:0' });
+    const handler = own.handler('/logs', {
       authorize: () => (isFailing ? Promise.reject(new Error('no database')) : { name: 'ann', read: ['*'] }),
     });
     await using server = createServer((request, response) => handler(request, response));

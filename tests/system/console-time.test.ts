@@ -91,6 +91,10 @@ describe('console: time', () => {
     await write('dated', [line('2026-12-22T04:36:00Z', 'eve'), line('2026-12-23T04:34:00Z', 'late')]);
     await texts(page, '.line time').toEqual(['2026-12-22 23:34:00.000', '2026-12-22 23:35:00.000']);
 
+    await page.getByRole('link', { name: 'Patterns' }).click();
+    await page.locator('.result a.value').first().click();
+    await expect.poll(() => page.getByLabel('Query').inputValue()).toMatch(/^_time:2026-12-22 .*late/);
+
     await page.goto(`${node.url}/#/partitions/dated`);
     await page.getByLabel('Search').fill('_time:2026-12-22');
     await expectIds(page, [2, 4]);

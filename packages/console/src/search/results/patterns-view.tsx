@@ -39,7 +39,7 @@ export function PatternsView({ search, address, fieldNames, everyMs, onField }: 
     'pattern',
     'example',
   ];
-  const selection = parse(search.selection);
+  const selection = parse(parse(address.query).selection);
   const renderCell = (row: QueryRow, column: string) => {
     if (column === 'new' && row.new) return <span class="level new">new</span>;
     if (column !== 'pattern') return undefined;

@@ -1,6 +1,7 @@
 /**
  * Finds and stores one ballot's idempotency keys. They are in a companion of the partition. The shared partition of keys
- * keeps those of format 14, or from a restore, until they expire.
+ * keeps those of format 14, or from a restore, until they expire. It also has the floors of forgotten drops, so the
+ * repeat of a write whose records are trimmed needs its majority.
  */
 import { MendlogError, toMendlogError, type Version } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION, type StoredKey, usedKeysOf } from '@mendlog/core/extensions';

@@ -4,6 +4,9 @@
  *
  * All other keys are read at QUORUM. An older record may have been trimmed without this node, and no checksum proves
  * that a key is absent: one flipped bit can hide it on this node.
+ *
+ * A trim or purge above `removableTo` tells the owner first. Only if a takeover fails, as on full disks, can it pass a
+ * former owner that is cut off, which may then still find a trimmed key.
  */
 import { APPEND_NAMESPACE, frameCounter, type RecordKey } from '@mendlog/core';
 import type { KeyState } from '@mendlog/core/extensions';

@@ -1,6 +1,9 @@
 /**
  * Opens the register of a serial partition, which lives in a companion on the partition's own replicas. A register of
  * store format 14 is taken over from the shared partition (shared-ballots.ts).
+ *
+ * A drop trims the register up to its last state. A replaced owner's proposal can still arrive above that, so a takeover
+ * ignores the states of ballots at or below the watermark.
  */
 import { frameCounter, ORIGIN_HIGHEST, readFrame, toMendlogError, type Version } from '@mendlog/core';
 import {

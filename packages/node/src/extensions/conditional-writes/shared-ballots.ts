@@ -5,6 +5,9 @@
  *   no entry   open: a node that has not seen every peer upgraded from format 14 may run ballots there
  *   an entry   closed: a takeover there gives up, and each register moves to its companion (register-sweeper.ts)
  *   retention  empty: nobody reads it any more, and what arrives late is trimmed
+ *
+ * A companion's first takeover tells a majority that the shared partition is closed, and then takes over the old register
+ * too. That ends any ballot that a node of ff76e69 runs there: such a node starts its ballot, and then asks a majority.
  */
 import { MendlogError } from '@mendlog/core';
 import { createdEntry } from '@mendlog/core/cluster';

@@ -1,4 +1,9 @@
-/** Tells the consumers of a partition that records were imported into it while this node was stopped. */
+/**
+ * Tells the consumers of a partition that records were imported into it while this node was stopped.
+ *
+ * An imported record keeps its old version, so it can be before a cursor's time without having been handled. The
+ * `waitFor` consumer therefore never uses that time, and others ignore it after an import.
+ */
 
 import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
 import type { Uses } from '../../replica/extension-host.ts';

@@ -571,7 +571,14 @@ export class Partition<T, Input = never> {
     return await eraseWithCopies(this.#options.pool, this.name, versions, options);
   }
 
-  /** Removes all records and options. A later write recreates the partition. Rejects like `update()`. */
+  /**
+   * Removes all records and options. A later write recreates the partition. Rejects like `update()`.
+   *
+   * Each node keeps the name and last ID for good, so that the records cannot return and their IDs are not used again.
+   * A name of 10 characters takes about 250 bytes of memory and 250 of disk, and a serial partition up to three times
+   * that. The disk also keeps what identifies up to 65,536 of the last appends, so that a late retry stores nothing.
+   * The rest is freed within about two minutes, although the process may keep freed memory for later use.
+   */
   async drop(options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('drop', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.drop(this.name, options);

@@ -127,7 +127,11 @@ export class ClusterAdmin {
     );
   }
 
-  /** Compares all replicas now, without repairing them. It also resolves if they differ: check `isEqual`. */
+  /**
+   * Compares all replicas now, without repairing them. It also resolves if they differ: check `isEqual`. A record
+   * counts as missing once it has been absent for half a second plus the write timeout, even if a hint has yet to
+   * deliver it. Verifying replicas that differ delays their repair on a slow link.
+   */
   async verify(options: VerifyOptions = {}): Promise<Verification> {
     checkNames('verify', options, VERIFY_NAMES);
     return await verifyReplicas(this.#pool, options);
@@ -159,7 +163,11 @@ export class ClusterAdmin {
     );
   }
 
-  /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */
+  /**
+   * Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. Background
+   * comparisons verify nothing if `reconciliation.intervalMs` is 0, if a custom store does not track changes, while a
+   * membership change copies records, or for partitions that are written while repair is paused.
+   */
   async proof(options: ProofOptions = {}): Promise<ProofStatus> {
     checkNames('proof', options, PROOF_NAMES);
     return await proofStatus(this.#pool, options);
@@ -199,13 +207,19 @@ export class ClusterAdmin {
   }
 
   /**
-   * Cancels a repair job. The automatic repair of its partition then waits for five minutes. Rejects like `pauseJob`.
+   * Cancels a repair job, and keeps the records that it has copied. The automatic repair of its partition then waits
+   * for five minutes, even after `resumeRepair()`. Rejects like `pauseJob`.
    */
   cancelJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
     return this.#controlJob('cancel', jobId, options);
   }
 
-  /** Returns what went wrong in the cluster and what repaired it: ongoing incidents first, and then the newest. */
+  /**
+   * Returns what went wrong in the cluster and what repaired it: ongoing incidents first, and then the newest. A record
+   * counts once, for the mechanism that delivered it first. Each node keeps 600 entries, preferring new and serious
+   * incidents, and copies them to two other nodes. Backups leave them out, and with a custom engine they are only in
+   * memory.
+   */
   async history(options: HistoryOptions = {}): Promise<HealingHistory> {
     checkNames('history', options, HISTORY_NAMES);
     const { since, partition: partitionId, limit, signal } = options;

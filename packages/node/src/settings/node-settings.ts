@@ -52,7 +52,10 @@ const REPLICA_SETTINGS = {
       meaning: 'how long a starting node waits for its data directory and port to be free',
     }),
   },
-  /** How long the disk may complete no write before this node steps aside as coordinator. Defaults to 600. */
+  /**
+   * How long the disk may complete no write before this node steps aside as coordinator. Defaults to 600. Raise it if
+   * healthy disks sometimes take that long for one flush.
+   */
   diskStallMs: integer([60, 3_600_000], 600, {
     key: 'timeouts.diskMs',
     meaning: 'time without a completed flush after which a node steps aside',

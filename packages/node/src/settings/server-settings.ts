@@ -108,12 +108,18 @@ export const SERVER_SETTINGS = {
     /** How long clients' calls in flight may take before their connections are closed. Defaults to 5 s. */
     timeoutMs: integer([1, TIMER_MS_MAX], 5000, { meaning: 'how long a shutdown waits for calls in flight' }),
   },
-  /** How long a node may leave a ping unanswered before its calls move to other nodes. Defaults to 400. */
+  /**
+   * How long a node may leave a ping unanswered before its calls move to other nodes. Defaults to 400. Raise it, on
+   * clients too, if a round trip takes over 250 ms. That lengthens the pause when a node freezes.
+   */
   suspectAfterMs: integer([50, 3_600_000], SUSPECT_AFTER_MS_DEFAULT, {
     key: 'timeouts.suspectMs',
     meaning: 'silence after which calls move to other nodes',
   }),
-  /** How long a node may be silent before it counts as down and its connection is replaced. Defaults to 1500. */
+  /**
+   * How long a node may be silent before it counts as down and its connection is replaced. Defaults to 1500. Raise it
+   * if nodes pause for over 1.2 s, and keep it over three times `suspectAfterMs`.
+   */
   deadAfterMs: integer([500, 3_600_000], 1500, {
     key: 'timeouts.deadMs',
     meaning: 'silence after which a node counts as down',

@@ -41,7 +41,13 @@ export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
   readonly httpTimeouts?: Optional<HttpTimeouts> | undefined;
   /** A logger, such as pino or `console`. By default, nothing is logged. */
   readonly log?: Log | undefined;
-  /** Runs the node in a worker thread, so that replication and storage leave this thread's event loop free. */
+  /**
+   * Runs the node in a worker thread, so that replication and storage leave this thread's event loop free. It starts
+   * more slowly and uses more memory, and clients still run in this thread. While this thread is blocked, the node
+   * keeps 1,000 log lines and only counts the rest. To trace it, load the OpenTelemetry SDK with `node --require`. If
+   * the worker dies, the process gets the warning `MENDLOG_WORKER_DIED` and calls fail with `CLOSED`: call `createNode`
+   * again.
+   */
   readonly worker?: boolean | undefined;
 }
 

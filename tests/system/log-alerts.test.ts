@@ -1,4 +1,4 @@
-// A real Prometheus with the configuration and the rules of docs/alerts.md.
+// A real Prometheus with the configuration and the rules of docs/details/prometheus.md.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { docBlocks } from '@mendlog/test-support/doc-blocks';
@@ -16,7 +16,7 @@ test('log alerts: error lines fire an alert, and so does a cluster that cannot a
   const path = '/pay"} 99\nup 0 # \\n {{ $value }} ü\r\t';
   await api.appendAll([{ level: 'info', path }, ...Array(10).fill({ level: 'error', path })]);
 
-  const [config = '', rules = ''] = docBlocks('alerts.md', 'yaml');
+  const [config = '', rules = ''] = docBlocks('details/prometheus.md', 'yaml');
   const file = join(folder.path, 'prometheus.yml');
   const intervals = 'global: { scrape_interval: 1s, evaluation_interval: 200ms }\n';
   writeFileSync(file, intervals + config.replace('localhost:8080', new URL(cluster.urls[0] ?? '').host));

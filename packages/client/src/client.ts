@@ -148,6 +148,8 @@ export interface Client extends AsyncDisposable {
    * Runs a query, which is a filter followed by optional pipes, on the fields detected in log lines.
    * Partitions are names or `prefix*` patterns. Returns a page of the newest rows, or all rows of an
    * aggregate.
+   *
+   * If its node stops responding, the query moves to another. If all do, it waits for the client's `timeoutMs`.
    */
   query<Row = Record<string, unknown>>(
     partitions: string | readonly string[],

@@ -46,6 +46,10 @@ export class RetentionAdmin {
    * Creates or replaces the retention rule for a partition name, or for a prefix such as `app*`. Within seconds, it
    * permanently deletes the records beyond its limits. Rejects with FORBIDDEN, UNAVAILABLE, or WRITE_TIMEOUT if the
    * outcome is unknown.
+   *
+   * A majority must confirm the rule, the time and the sizes before each trim, so a single node with a wrong clock or
+   * an outdated rule cannot cause a deletion. A partition that was created by a write, and has no options, ceases to
+   * exist once a rule has emptied it.
    */
   async set(pattern: string, options: RuleOptions): Promise<RetentionRule> {
     checkNames('retention.set', options, OPTION_NAMES);

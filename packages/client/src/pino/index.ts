@@ -32,6 +32,9 @@ export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'co
   /**
    * Where lines wait until they are acknowledged, in a private subdirectory. Defaults to XDG_STATE_HOME or
    * `~/.local/state`, or to the temporary directory if that is not writable.
+   * If a program ends with lines unsent, the next one with the same `partition` sends them, once. It needs the same
+   * token, or the same prefix and one of the same `nodes`. After a kill in a container, that takes up to 35 seconds.
+   * Lines that no program claims are deleted after 30 days.
    */
   readonly stateDir?: string | undefined;
   /** Memory and disk space for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
@@ -64,6 +67,9 @@ const UNPARSED = {};
 /**
  * The default export, which pino calls when you pass it `{ transport: { target: 'mendlog/pino', options } }`.
  * Throws BAD_CONFIG or BAD_REQUEST for invalid options, or without a writable directory. Later failures are reported on stderr.
+ *
+ * A line is dropped if the buffer is full, if the program exits while neither the cluster nor the disk takes it, if
+ * its copy on disk is corrupt, or if 15 attempts had an unknown outcome, as when connections keep breaking.
  */
 export default function pinoTransport(options: PinoTransportOptions = {}): Writable {
   checkNames('mendlog/pino', options, OPTION_NAMES);

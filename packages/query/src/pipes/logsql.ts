@@ -23,6 +23,9 @@ const MATH = /^\s*(?:math|eval)[\s(]/i;
  * Builds a query in which each interpolated value stays one value, whatever characters it has:
  * `` logsql`actor:=${name} | limit ${count}` ``. Throws BAD_REQUEST for a value that cannot stand in its place, and
  * a `TypeError` if the template puts one inside quotes, a word or a regular expression.
+ *
+ * To combine filters, join the results as strings. A value such as `5xx` or `10.0.0.0/8` is only text. To let it name
+ * a network, write `client:ipv4_range(${value})`.
  */
 export function logsql(
   template: TemplateStringsArray,

@@ -31,6 +31,8 @@ export interface ClusterBackupOptions extends Omit<ClusterBackupLocation, 'from'
   /**
    * Completes the backup even if some records have no intact copy, by omitting them. Such a backup is restored only if
    * you name its ID.
+   * Warnings name the lost keys. One that starts with `tokens/` in `__mendlog.consumers` held a consumer's
+   * restriction to certain tokens, which you have to set again.
    */
   readonly allowIncomplete?: boolean | undefined;
   /** Allows backing up to a location that holds the backups of another cluster. */
@@ -56,6 +58,9 @@ const OPTION_NAMES = namesOf<ClusterBackupOptions>({
  * Backs up a running cluster to a directory or S3. The backup holds everything that was acknowledged before
  * the call. It needs a majority of each partition's replicas, and the cluster secret if tokens are required.
  * Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it again resumes.
+ *
+ * Data is stored in chunks of about 4 MiB. Up to 256 partitions of at most 32 KiB share a chunk, which is sent again
+ * when one of them changes.
  */
 export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
   checkNames('backupCluster', options, OPTION_NAMES);

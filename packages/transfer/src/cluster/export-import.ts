@@ -41,6 +41,11 @@ const EXPORT_NAMES = namesOf<ClusterExportOptions>({ signal: true, onProgress: t
  * serial or `onWarning` says otherwise; then its higher version is the current one. Throws NOT_FOUND. If records have
  * no intact copy, it yields all the others, and then throws READ_TIMEOUT instead of yielding the end marker. In a serial
  * partition, it throws CONFLICT if a trim, a drop or a purge of deleted keys overtakes it.
+ *
+ * After a header, each line is an object with a record's `version`, `timeMs` and base64 `value`. Puts and deletes
+ * also have `key` and `tombstone`. Appends have `append`, with a hexadecimal `id` and an `attempt`. The header has
+ * any time zone and log format in `options`. The last line gives the number of records, so that an import notices a
+ * truncated file.
  */
 export async function* exportFromCluster(
   client: Client,
@@ -97,6 +102,9 @@ const IMPORT_NAMES = namesOf<ImportOptions & Cancellable>({ ...IMPORT_OPTIONS, s
 /**
  * Imports an exported partition into a running cluster. Records keep their versions, so it is safe to repeat.
  * A token is refused. Rejects like `importPartition()`.
+ *
+ * The input may be gzipped. The import fails if the target has a different record with the same version, or has
+ * trimmed, dropped or purged the range of some records.
  */
 export async function importIntoCluster(
   client: Client,

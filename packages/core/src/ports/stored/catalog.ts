@@ -50,15 +50,26 @@ export interface CatalogSlot extends CatalogEntry {
 export interface LogFormat {
   /** The parts of a text line, such as `<_time>|<_level>|<user>|<_message>`. */
   readonly pattern?: string | undefined;
-  /** The field that holds the time. */
+  /**
+   * The field that holds the time.
+   * If neither this nor the pattern says where the time is, `timeLayout` is tried on fields such as `time`, and then
+   * on the line's first 256 bytes.
+   */
   readonly timeField?: string | undefined;
-  /** The format of the timestamp, in the notation of strptime, such as `%d/%m/%Y %H:%M:%S`. */
+  /**
+   * The format of the timestamp, in the notation of strptime, such as `%d/%m/%Y %H:%M:%S`.
+   * The directives are `%Y`, `%y`, `%m`, `%b`, `%d`, `%a`, `%H`, `%I`, `%p`, `%M`, `%S`, `%z`, `%F`, `%T` and `%%`.
+   * `%y` covers 1970 to 2069, and `%S` includes any fraction after a point. `%f` is the digits of a fraction, and
+   * `%L` a number of milliseconds. On its own, `%s` is seconds, milliseconds, microseconds or nanoseconds since 1970.
+   */
   readonly timeLayout?: string | undefined;
   /** The field that holds the level. */
   readonly levelField?: string | undefined;
   /**
    * How values map to levels: `syslog`, `pino`, `python`, `opentelemetry`, or a list such as
    * `0=debug,1..2=info,E=error`.
+   * A value outside the scale gives no level, unless it is the name of one. Without `levelField`, the scale applies
+   * to a field such as `level` or `severity`.
    */
   readonly levelScale?: string | undefined;
   /**

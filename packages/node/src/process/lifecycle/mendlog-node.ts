@@ -43,6 +43,8 @@ export interface MendlogNode extends AsyncDisposable {
   /**
    * Writes an online backup of this node's data to an empty or missing directory. Rejects with BAD_CONFIG,
    * DISK_FULL, LOG_DAMAGED or CLOSED, leaving nothing behind.
+   *
+   * Trims and drops return no disk space while it runs.
    */
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
   /** Rejects new calls, answers those in flight, flushes the store and releases the port. */

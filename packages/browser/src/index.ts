@@ -298,7 +298,8 @@ export class BrowserPartition<T = unknown, Input = T> {
 
   /**
    * Yields records in order of version until the signal aborts, and deletes with `deleted: true`. It reconnects
-   * automatically, and skips records that it has recently yielded. Throws OVERLOADED if the node has too many tails.
+   * automatically, and skips duplicates among the last 20,000 records. Throws OVERLOADED at once if the node has too many
+   * tails, unless `patienceMs` is infinite.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     return tailedRecords(this.#client.caller, this.name, options, this.#schema);

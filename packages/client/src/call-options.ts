@@ -55,6 +55,11 @@ export interface AppendOptions extends WriteOptions, HeadCondition {
    * calls with the same key, partition and token name store one record and return its version. Reusing a key with a
    * different value rejects with IDEMPOTENCY_CONFLICT. In `appendAll()`, even of one value, each value's key is this key
    * followed by `#` and the value's index, except in a serial partition, which stores them all or none under this key.
+   * So repeat a call with the same method. If two calls with different values are both unacknowledged, either may be stored.
+   * A key outlives a trim, but not a drop. A retention limit on `__mendlog.idempotency` replaces the setting
+   * `retention.idempotencyKeysMs`. Callers without a token share their keys, and the prefix `__mendlog.` is reserved.
+   * Even at ONE, the append needs a majority of its partition and of the keys' internal partition. This client's later
+   * writes to the partition wait for it.
    */
   readonly idempotencyKey?: string | undefined;
 }

@@ -120,7 +120,13 @@ export interface Client extends AsyncDisposable {
   partitions(options?: ListPartitionsOptions): AsyncGenerator<PartitionTotals, void, undefined>;
   /**
    * Runs a consumer over partitions, given as names or `prefix*` patterns, including those that are created later.
-   * Processes that use the same name share the partitions. Resolves and rejects like `partition.consumeEach()`.
+   * Processes that use the same name share the partitions. Resolves and rejects like `partition.consumeEach()`,
+   * except that a partition that the token may not consume is reported to `onError`, and tried again each minute.
+   *
+   * Each process counts `attemptsMax` by itself. A new partition is listed with its lag from its first turn, and records
+   * that are removed before that turn are a gap. Removing a position makes the next run a first one in all partitions
+   * without a position: earlier trims there are no gaps, and if no position is left, `from` applies again. One name can
+   * run with 256 KiB of different names and patterns over time, and then gets TOO_LARGE.
    */
   consumeEach<T = unknown>(
     partitions: string | readonly string[],
@@ -137,7 +143,9 @@ export interface Client extends AsyncDisposable {
   ): Promise<void>;
   /**
    * Streams the records of all partitions that match names or `prefix*` patterns, including those that are created
-   * later. Each partition's records come in order. A record's cursor resumes by time, and repeats about ten seconds.
+   * later. Each partition's records come in order. A record's cursor resumes by time, and repeats about ten seconds,
+   * or the whole backlog if the tail had not caught up. Records that were removed meanwhile are reported as a gap, unless
+   * all their replicas have restarted since.
    * Throws like `partition.tail()`.
    */
   tail<T = unknown>(
@@ -218,7 +226,8 @@ export interface Client extends AsyncDisposable {
   flush(): Promise<void>;
   /**
    * Stops any consumers and lets them commit. Then rejects new writes, waits for pending ones, and disconnects. Each
-   * wait lasts up to `timeoutMs`. Writes that are still pending then reject, before this call resolves.
+   * wait lasts up to `timeoutMs`. Writes that are still pending then reject, before this call resolves. Do not await
+   * it in a consumer's handler, whose work would then be repeated.
    */
   close(): Promise<void>;
 }

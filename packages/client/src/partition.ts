@@ -449,6 +449,7 @@ export class Partition<T, Input = never> {
    * over automatically. Throws UNAVAILABLE if no majority of the replicas is reachable for
    * `patienceMs`, CLOSED if the client is closed, UNAUTHORIZED or FORBIDDEN without access, BAD_REQUEST for another
    * partition's cursor, MALFORMED if the codec cannot decode a value, and RECORDS_MISSED at a gap.
+   * If the client's `consistency` is ONE, a single replica is enough, and records come in the order in which they reach it.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
@@ -502,6 +503,11 @@ export class Partition<T, Input = never> {
   /**
    * Like `consumeEach()`, but calls the handler with batches of records. A batch counts as handled when the handler
    * returns. If the handler uses `markHandled`, or the consumer is stopped meanwhile, only the marked records do.
+   * So mark the records that you skip too, and end with `markHandled(records)` to avoid a repeat after a stop.
+   *
+   * In a serial partition, writes that were decided together stay in one batch, which can therefore exceed its limits,
+   * usually by at most 4,096 records. Only marks and dead letters split a write. Repeated records come out of order, and
+   * so do those that an import adds below the consumer's position.
    */
   async consume(
     name: string,

@@ -32,7 +32,8 @@ export interface ConsumeOptions {
   readonly attemptsMax?: number | undefined;
   /**
    * The partition for records that cannot be decoded, or that the handler rejects even on their own. Each is put
-   * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one.
+   * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one. A delete is copied as
+   * an empty value. Retries and dead letters leave out records that have meanwhile been removed or overwritten.
    */
   readonly deadLetter?: string | undefined;
   /**

@@ -29,7 +29,9 @@ export interface TailOptions {
   /**
    * Where to start. `end` (default), or its synonym `now`: records whose append starts after `tail()` is called.
    * `start`: all existing records too. A `Date`: those written at or after that time. A record's cursor, or in one
-   * partition its version: the records after that one.
+   * partition its version: the records after that one. Use a version only to continue from a scan: outside a serial
+   * partition, it misses a concurrent write that gets a lower one. `end` is found by the nodes' clocks, so it may include
+   * slightly older records of other clients.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | TailCursor | undefined;
   /** How long to retry without a majority of the replicas before throwing UNAVAILABLE. Defaults to 60,000. */
@@ -45,7 +47,8 @@ export interface TailOptions {
   readonly onTrimmed?: ((beginning: TailBeginning) => void) | undefined;
   /**
    * Called when a trim or purge has removed records that the tail had not delivered. The tail continues,
-   * unless this throws. Without this callback, it throws RECORDS_MISSED.
+   * unless this throws. Without this callback, it throws RECORDS_MISSED. A gap can include counters that had no record,
+   * and after a restore, records that were delivered. Records that were removed before the tail began are no gap.
    */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Like `onGap`, for each record of which no replica has an intact copy. */

@@ -59,11 +59,11 @@ test('production guide: its commands work on three machines, and on one', async 
   await first.run(`printf 'level=error msg=%s\\n' {1..11} | curl -sSf --cacert /etc/mendlog/cert.pem \
     --oauth2-bearer $(cat sender.token) -H Content-Type:text/plain --data-binary @- \
     https://${second.host.address}:8081/api/write/app`);
+  await administer(next('mendlog-alert').replace(/https:[^']+/, 'http://127.0.0.1:9000'));
   // victorialogs.test.ts runs this unit.
   await administer(
     `touch rules.yml\n${next('--name vmalert')}${next('vmalert.env').replace(/systemctl.*/, '')}`,
   );
-  await administer(next('mendlog-alert').replace(/https:[^']+/, 'http://127.0.0.1:9000'));
   writeFileSync(join(folder.path, 'root/prometheus.yml'), blocksOf('yaml').join(''));
   await administer(`${next('prometheus')}
     cp /etc/mendlog/cert.pem /checkout/ops/prometheus/alerts.yml .

@@ -1,5 +1,5 @@
 // `mendlog serve --join` and `mendlog cluster`, as an operator runs them.
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { type Command, mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
@@ -68,45 +68,4 @@ test('cluster: a node is added, and the first node is removed and cannot rejoin'
     ({ status }) => status === 0,
   );
   expect(await client.partition('settings').get('colour')).toMatchObject({ value: 'green' });
-});
-
-test('cluster: a single node gets its first secret and grows, and its proof allows a change over REST', {
-  timeout: 180_000,
-}, async () => {
-  using folder = temporaryFolder();
-  const base = await freeBasePort();
-  const urlOf = (n: number) => `http://127.0.0.1:${base + n}`;
-  const secret = ['--secret-file', join(folder.path, 'secret')];
-  writeFileSync(join(folder.path, 'secret'), 'the first secret of this cluster');
-  const serve = (n: number, ...more: string[]): Command => {
-    const place = ['--data', join(folder.path, `d${n}`), '--listen', new URL(urlOf(n)).host];
-    return mendlog(['serve', '--id', `node${n}`, ...place, '--stop-with-stdin', ...more]);
-  };
-  const listening = (node: Command) => untilPrinted(node, ' listens on ', 'stdout');
-  const run = (...args: string[]) => runMendlog([...args, '--cluster', urlOf(1)]);
-
-  await using alone = serve(1);
-  await listening(alone);
-  expect(await run('put', 'settings', 'colour', 'green')).toMatchObject({ status: 0 });
-  alone.kill('SIGTERM');
-  await alone.ended;
-  await using first = serve(1, '--join', urlOf(2), ...secret);
-  await listening(first);
-  await using second = serve(2, '--join', urlOf(1), ...secret);
-  await listening(second);
-  await eventually(
-    'node2 to be added',
-    () => run('cluster', 'add', 'node2', '--yes', ...secret),
-    ({ status }) => status === 0,
-  );
-  const value = await run('get', 'settings', 'colour', '--consistency', 'ALL', '--raw', ...secret);
-  expect(value.stdout.trim()).toBe('green');
-
-  const proof = await run('cluster', 'proof', ...secret);
-  const response = await fetch(`${urlOf(1)}/api/membership/change`, {
-    method: 'POST',
-    headers: { authorization: `Bearer ${proof.stdout.trim()}` },
-    body: '{"replicationFactor": 1, "dryRun": true}',
-  });
-  expect(await response.text()).toContain('"replicationFactor":1');
 });

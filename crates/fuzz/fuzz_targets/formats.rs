@@ -18,9 +18,18 @@ fn string(text: &str) -> Vec<u8> {
 
 /// Builds a program that groups by the pattern of `field` and applies every aggregate function to the field.
 fn stats(field: &str) -> Vec<u8> {
-    let function = |kind| [string("f"), numbers(&[1]), string(field), numbers(&[0, 0, kind])].concat();
-    let head = [numbers(&[0, 0, 0, 63, 1, 4, 0, 1]), string("k"), string(field), numbers(&[1, 8])];
-    [head.concat(), (0..8).flat_map(function).collect(), string("0.5")].concat()
+    let function = |kind| {
+        let argument = match kind {
+            7 => string("0.5"),
+            8 => numbers(&[10]),
+            _ => Vec::new(),
+        };
+        let (fields, labels) =
+            ([numbers(&[1]), string(field)].concat(), [numbers(&[1]), string("l")].concat());
+        [string("f"), fields, numbers(&[0, 0, 0]), labels, numbers(&[kind]), argument].concat()
+    };
+    let head = [numbers(&[0, 0, 0, 63, 1, 4, 0, 1]), string("k"), string(field), numbers(&[1, 10])];
+    [head.concat(), (0..10).flat_map(function).collect()].concat()
 }
 
 /// Parses the first line of a result as a JSON row. Checks that any further lines (the tallies and warnings

@@ -123,6 +123,7 @@ class Parser {
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(STAR)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
     const form = parseRange(reader, field) ?? parseLogsqlFilter(reader, field);
+    if (form !== undefined && field === '_time') reader.onTimeTerm?.(form, start, reader.next());
     if (form !== undefined) return form;
     const term = this.#term(field, start);
     return field === '_time' ? this.#timeTerm(term, start) : term;

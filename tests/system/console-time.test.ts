@@ -106,6 +106,7 @@ describe('console: time', () => {
     await texts(page, '.line time').toEqual(['2026-12-22 04:35:00.000']);
     await page.goto(`${node.url}/#/search?zone=Mars/Olympus&from=2026-12-22T00:00:00Z`);
     await page.getByText('unknown time zone Mars/Olympus').waitFor();
+    expect(await page.getByText('on this page are in').count()).toBe(0);
   });
 
   test('Until is the time that records state, with or without a filter, and Explore keeps it', async () => {

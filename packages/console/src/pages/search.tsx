@@ -92,7 +92,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
         <ConsistencyNote address={address} failure={failure} />
         {zone !== OWN_ZONE && (
           <p class="note">
-            Dates and times on this page are in {zone}.{' '}
+            {search && `Dates and times on this page are in ${zone}. `}
             <a href={hashOf({ ...address, zone: OWN_ZONE })}>Use {OWN_ZONE}</a>
           </p>
         )}

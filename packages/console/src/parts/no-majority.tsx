@@ -10,9 +10,9 @@ export function NoMajority({ page }: { page: string }) {
     <p class="note" role="status">
       <strong>{NO_MAJORITY}</strong>{' '}
       {isObserver
-        ? 'You can watch the cluster, but not operate it or use its records and tokens.'
+        ? 'You can watch the cluster, but not control its repair or use its records and tokens.'
         : 'It shows nothing to this token, not even from one replica.'}{' '}
-      The console resumes by itself when enough nodes are back.{' '}
+      Once enough nodes have been started, the console works again without a reload.{' '}
       {isObserver && page !== 'cluster' && <a href="#/cluster">See which nodes are down.</a>}
     </p>
   );

@@ -15,12 +15,14 @@ process.send('ready');
 await node.client().consume(
   'events.*',
   'deliver',
-  async (records) => {
+  async (records, { markHandled }) => {
     await delay(5);
     appendFileSync(
       deliveries,
       records.map(({ value, version }) => `${options.id} ${value} ${version}\n`).join(''),
     );
+    // Without marks, a batch that is in progress at a stop is delivered again.
+    markHandled(records);
   },
   // An instance that other tests starve for the default three seconds would count as crashed, and be replaced.
   { signal: stop.signal, leaseMs: 10_000, onError, onGap() {} },

@@ -26,12 +26,6 @@ interface Call {
   readonly input: unknown;
 }
 
-interface Waiting {
-  readonly resolve: (data: unknown) => void;
-  readonly reject: (error: MendlogError) => void;
-  readonly timer: ReturnType<typeof setTimeout>;
-}
-
 /** How long the first call waits for the WebSocket before it falls back to HTTP. */
 const OPEN_MS = 3000;
 /**
@@ -44,7 +38,7 @@ const HTTP_MS_MAX = 120_000;
 export class SocketCaller {
   readonly #options: SocketCallerOptions;
   readonly #base: string;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #subscriptions = new SocketSubscriptions();
   readonly #closed = new AbortController();
   #socket: Promise<WebSocket | undefined> | undefined;
@@ -184,15 +178,18 @@ export class SocketCaller {
     return this.#socket;
   }
 
-  #callOverSocket(socket: WebSocket, { kind, path, input }: Call): Promise<unknown> {
-    const id = this.#nextId++;
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
-        this.#waiting.delete(id);
-        reject(new MendlogError('CONNECTION_LOST', `${this.#base} did not respond to ${path} in time`));
-      }, this.#options.timeoutMs);
-      this.#waiting.set(id, { resolve, reject, timer });
-      socket.send(JSON.stringify({ id, method: kind, params: { path, input } }));
+  async #callOverSocket(socket: WebSocket, { kind, path, input }: Call): Promise<unknown> {
+    const [id, response] = [this.#nextId++, Promise.withResolvers<unknown>()];
+    socket.send(JSON.stringify({ id, method: kind, params: { path, input } }));
+    this.#waiting.set(id, response);
+    const timer = setTimeout(() => {
+      response.reject(
+        new MendlogError('CONNECTION_LOST', `${this.#base} did not respond to ${path} in time`),
+      );
+    }, this.#options.timeoutMs);
+    return await response.promise.finally(() => {
+      clearTimeout(timer);
+      this.#waiting.delete(id);
     });
   }
 
@@ -202,24 +199,14 @@ export class SocketCaller {
     // The node has more than its share of the pages. A call in flight would be left in doubt.
     if (message.method === 'reconnect' && this.#waiting.size === 0) abandon(socket);
     const call = this.#waiting.get(message.id ?? 0);
-    if (call === undefined) return;
-    this.#waiting.delete(message.id ?? 0);
-    clearTimeout(call.timer);
-    if (message.error === undefined) call.resolve(message.result?.data);
-    else call.reject(errorIn(message.error));
+    if (message.error === undefined) call?.resolve(message.result?.data);
+    else call?.reject(errorIn(message.error));
   }
 
   #rejectPending(): void {
-    for (const { reject, timer } of this.#waiting.values()) {
-      clearTimeout(timer);
-      reject(this.#lost());
-    }
-    this.#waiting.clear();
-    this.#subscriptions.failAll(this.#lost());
-  }
-
-  #lost(): MendlogError {
-    return new MendlogError('CONNECTION_LOST', `the connection to ${this.#base} closed without a response`);
+    const why = `the connection to ${this.#base} closed without a response`;
+    for (const { reject } of this.#waiting.values()) reject(new MendlogError('CONNECTION_LOST', why));
+    this.#subscriptions.failAll(new MendlogError('CONNECTION_LOST', why));
   }
 
   async #callOverHttp({ kind, path, input }: Call, signal: AbortSignal): Promise<unknown> {

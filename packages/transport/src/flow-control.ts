@@ -4,13 +4,14 @@
  */
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { ITEM_OVERHEAD_BYTES } from './messages.ts';
+import { Waiters } from './timed-waits.ts';
 
 /**
  * The server's credit balance for one subscription. It is capped at `subscriptionBytesMax`, however much is granted.
  */
 export class Credits {
   #bytes: number;
-  #wake: (() => void) | undefined;
+  readonly #granted = new Waiters();
 
   constructor(bytes: number) {
     this.#bytes = Math.min(bytes, LIMITS.subscriptionBytesMax);
@@ -18,25 +19,16 @@ export class Credits {
 
   grant(bytes: number): void {
     this.#bytes = Math.min(this.#bytes + bytes, LIMITS.subscriptionBytesMax);
-    if (this.#bytes > 0) this.#wake?.();
+    if (this.#bytes > 0) this.#granted.check();
   }
 
   spend(bytes: number): void {
     this.#bytes -= bytes;
   }
 
-  /** Resolves when credit is available or the signal aborts. Supports one waiter at a time. */
+  /** Resolves when credit is available or the signal aborts. */
   async available(signal: AbortSignal): Promise<void> {
-    if (this.#bytes > 0 || signal.aborted) return;
-    await new Promise<void>((resolve) => {
-      const done = () => {
-        this.#wake = undefined;
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      this.#wake = done;
-      signal.addEventListener('abort', done);
-    });
+    if (this.#bytes <= 0) await this.#granted.next(signal);
   }
 }
 

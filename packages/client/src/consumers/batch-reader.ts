@@ -5,6 +5,7 @@
 import { isSerialPartition } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Cursor, isSameUnit, type TailedFrame, type TailedPage } from '@mendlog/transport/tail';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import type { ConsumeSettings } from './consume-options.ts';
 
 export interface Batch {
@@ -34,9 +35,8 @@ export class BatchReader {
   #hasCaughtUp = false;
   /** Whether the next batch that ends completes the backlog. */
   #owesCaughtUp = false;
-  #isFetching = false;
+  #fetching: Promise<void> | undefined;
   #failure: { readonly thrown: unknown } | undefined;
-  #wake = (): void => {};
 
   /** To stop the reader, abort the tail's signal. */
   constructor(runtime: Runtime, pages: AsyncIterator<TailedPage, never>, settings: ConsumeSettings) {
@@ -95,31 +95,22 @@ export class BatchReader {
    */
   async #fetch(untilMs: number, hasRecords = false): Promise<TailedPage | undefined> {
     if (this.#page === undefined && this.#failure === undefined) {
-      if (!this.#isFetching) void this.#fetchPage();
+      this.#fetching ??= this.#fetchPage();
       const waitMs = untilMs - this.#runtime.now();
-      await new Promise<void>((resolve) => {
-        const timer =
-          waitMs > 0 && Number.isFinite(waitMs) ? this.#runtime.setTimeout(resolve, waitMs) : undefined;
-        if (waitMs <= 0) this.#runtime.setImmediate(resolve);
-        this.#wake = () => {
-          this.#runtime.clearTimeout(timer);
-          resolve();
-        };
-      });
+      if (waitMs > 0) await endsWithin(this.#runtime, waitMs, this.#fetching);
+      else await Promise.race([this.#fetching, this.#runtime.nextIteration()]);
     }
     if (this.#failure !== undefined && !hasRecords) throw this.#failure.thrown;
     return this.#page;
   }
 
   async #fetchPage(): Promise<void> {
-    this.#isFetching = true;
     try {
       [this.#page, this.#at] = [(await this.#pages.next()).value, 0];
       this.hasUsedTime ||= this.#page.hasUsedTime === true;
     } catch (thrown) {
       this.#failure = { thrown };
     }
-    this.#isFetching = false;
-    this.#wake();
+    this.#fetching = undefined;
   }
 }

@@ -13,28 +13,23 @@ interface TermSignals {
 /** How long a stop waits for a handler that has no time limit of its own. */
 const STOP_WAIT_MS = 30_000;
 
-export class HandlerAttempt implements Disposable {
+export class HandlerAttempt extends LinkedAbort {
   hasExpired = false;
   readonly #runtime: Runtime;
   readonly #ended: AbortSignal;
   readonly #timeoutMs: number | undefined;
-  readonly #abort: LinkedAbort;
+  readonly #expired = Promise.withResolvers<never>();
   #timer: Timer | undefined;
-  #expire = (_error: MendlogError): void => {};
 
   constructor(
     runtime: Runtime,
     term: TermSignals,
     limit: { readonly handlerTimeoutMs?: number | undefined },
   ) {
+    super(term.lost);
     this.#runtime = runtime;
     this.#ended = term.signal;
     this.#timeoutMs = limit.handlerTimeoutMs;
-    this.#abort = new LinkedAbort(term.lost);
-  }
-
-  get signal(): AbortSignal {
-    return this.#abort.signal;
   }
 
   /**
@@ -42,12 +37,9 @@ export class HandlerAttempt implements Disposable {
    * A handler that runs out of time is not awaited, since it may never return.
    */
   async run(handler: () => unknown): Promise<void> {
-    const expired = new Promise<never>((_, reject) => {
-      this.#expire = reject;
-    });
     if (this.#timeoutMs === undefined) this.#ended.addEventListener('abort', this.#limitStop);
     this.progressed();
-    await Promise.race([expired, handler()]);
+    await Promise.race([this.#expired.promise, handler()]);
     this.signal.throwIfAborted();
   }
 
@@ -56,10 +48,10 @@ export class HandlerAttempt implements Disposable {
     if (this.#timeoutMs !== undefined) this.#limit(this.#timeoutMs, `took longer than ${this.#timeoutMs} ms`);
   }
 
-  [Symbol.dispose](): void {
+  override [Symbol.dispose](): void {
     this.#ended.removeEventListener('abort', this.#limitStop);
     this.#runtime.clearTimeout(this.#timer);
-    this.#abort[Symbol.dispose]();
+    super[Symbol.dispose]();
   }
 
   readonly #limitStop = (): void =>
@@ -73,8 +65,8 @@ export class HandlerAttempt implements Disposable {
     this.#timer = this.#runtime.setTimeout(() => {
       const error = new MendlogError('REQUEST_TIMEOUT', `the handler ${what}`);
       this.hasExpired = true;
-      this.#expire(error);
-      this.#abort.abort(error);
+      this.#expired.reject(error);
+      this.abort(error);
     }, ms);
   }
 }

@@ -4,6 +4,7 @@
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { ActiveConsumer } from './consume.ts';
 import type { ConsumeSettings } from './consume-options.ts';
@@ -53,7 +54,7 @@ export class PartitionTurn extends HeldLease {
   #isFinishing = false;
   #isLost = false;
   #reportedBusySinceMs: number | undefined;
-  #onPoll = (): void => {};
+  readonly #polls = new Waiters();
 
   constructor(host: TurnHost, settings: ConsumeSettings, delivery: Delivery) {
     super(host.pool, host.outage);
@@ -89,7 +90,7 @@ export class PartitionTurn extends HeldLease {
   polled(droppedTo: number | null): void {
     if (droppedTo === null) this.#isLost = true;
     else this.droppedTo = Math.max(this.droppedTo, droppedTo);
-    this.#onPoll();
+    this.#polls.check();
     const nowMs = this.pool.runtime.now();
     const { busySinceMs = nowMs } = this.#delivery;
     const { partition, handlerTimeoutMs, onError } = this.#settings;
@@ -124,17 +125,8 @@ export class PartitionTurn extends HeldLease {
   }
 
   keep(_: Term, isDue: () => boolean, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const done = (): void => {
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      signal.addEventListener('abort', done);
-      if (signal.aborted) done();
-      this.#onPoll = () => {
-        if (this.#isLost || (this.pool.runtime.now() - this.#committedMs >= MARKS_MS && isDue())) done();
-      };
-    });
+    const hasMarks = (): boolean => this.pool.runtime.now() - this.#committedMs >= MARKS_MS && isDue();
+    return this.#polls.next(signal, () => this.#isLost || hasMarks());
   }
 
   protected async commit(

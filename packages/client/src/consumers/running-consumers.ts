@@ -2,6 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import { perPool } from '../connections/per-pool.ts';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
@@ -41,9 +42,8 @@ export class RunningConsumers {
   async #stopAll(timeoutMs: number): Promise<void> {
     this.#closed ??= new MendlogError('CLOSED', 'the client is closed');
     for (const stop of this.#running.keys()) stop.abort(this.#closed);
-    const ended = new AbortController();
-    void Promise.allSettled(this.#running.values()).then(() => ended.abort());
-    await this.#runtime.pause(Math.min(timeoutMs, STOP_MS_MAX), ended.signal);
+    const ending = Promise.allSettled(this.#running.values());
+    await endsWithin(this.#runtime, Math.min(timeoutMs, STOP_MS_MAX), ending);
   }
 }
 

@@ -3,6 +3,7 @@
  * response budget.
  */
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import type { ResponseAccount } from './response-budget.ts';
 
 /** A tail's permit to send one page. While taken, it reserves the page's bytes in the connection's account. */
@@ -33,8 +34,8 @@ const REST_MS_MIN = 20;
 
 export class SendQueue {
   readonly #runtime: Runtime;
-  /** Retry callbacks of the waiting tails, oldest first. Each takes its tail's permit if there is capacity now. */
-  readonly #waiting = new Set<() => void>();
+  /** The waiting tails, oldest first. At each check, they take their permits if there is capacity now. */
+  readonly #waiting = new Waiters();
   #iterationBytes = 0;
   #isScheduled = false;
   #retry: Timer | undefined;
@@ -65,19 +66,10 @@ export class SendQueue {
       },
       tryTake: (bytes) =>
         heldBytes > 0 || ((this.#waiting.size === 0 || bytes <= PASSING_BYTES) && grant(bytes)),
-      take: (bytes) =>
-        new Promise((resolve) => {
-          const done = () => {
-            this.#waiting.delete(retry);
-            signal?.removeEventListener('abort', done);
-            resolve();
-          };
-          const retry = () => grant(bytes) && done();
-          if (signal?.aborted) return resolve();
-          signal?.addEventListener('abort', done);
-          this.#waiting.add(retry);
-          this.#schedule();
-        }),
+      take: (bytes) => {
+        this.#schedule();
+        return this.#waiting.next(signal, () => grant(bytes));
+      },
       expireIn: (delayMs) => {
         expiry = this.#runtime.setTimeout(end, delayMs);
       },
@@ -109,7 +101,7 @@ export class SendQueue {
   #retryAll(): void {
     this.#isScheduled = false;
     this.#iterationBytes = 0;
-    for (const retry of this.#waiting) retry();
+    this.#waiting.check();
     this.#runtime.clearTimeout(this.#retry);
     if (this.#waiting.size > 0) this.#retry = this.#runtime.setTimeout(() => this.wake(), RETRY_MS).unref();
   }

@@ -5,6 +5,7 @@ import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { low48 } from '@mendlog/storage/formats';
 import type { Change, ChangesPage, ChangesRequest } from '@mendlog/transport/tail';
+import { Waiters } from '@mendlog/transport/timed-waits';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { ReplicaState, StatesRequest, StatesResponse } from '../../protocol/peer-calls/read-calls.ts';
 import { trimmedMs } from '../../repair/anti-entropy/adopt-trim.ts';
@@ -60,17 +61,15 @@ export class ChangeFeed {
   /** Answers as a witness, once this replica has reached the asked heads or has waited for that. */
   async states({ asked }: StatesRequest): Promise<StatesResponse> {
     const { runtime, store, recovery } = this.#parts;
-    const waiting = asked.filter(([partition, , head]) => store.head(partition) < head);
+    const isAhead = ([partition, , head]: (typeof asked)[number]): boolean => store.head(partition) < head;
+    const waiting = asked.filter(isAhead);
     if (waiting.length > 0) {
-      const reached = Promise.withResolvers<void>();
-      using _listening = this.listen(() => {
-        for (let last = waiting.at(-1); last && store.head(last[0]) >= last[2]; last = waiting.at(-1))
-          waiting.pop();
-        if (waiting.length === 0) reached.resolve();
+      const arrivals = new Waiters();
+      using _listening = this.listen(() => arrivals.check());
+      await arrivals.until(runtime, REACH_MS, () => {
+        waiting.length = 1 + waiting.findLastIndex(isAhead);
+        return waiting.length === 0;
       });
-      const timer = runtime.setTimeout(reached.resolve, REACH_MS);
-      await reached.promise;
-      runtime.clearTimeout(timer);
     }
     return {
       end: store.arrivalEnd(),
@@ -88,42 +87,33 @@ export class ChangeFeed {
     const isWanted = (name: string): boolean =>
       patterns.some((pattern) => covers(pattern, name)) && !isInternalPartition(name);
     const changed = new Set<string>();
-    let wake = (): void => {};
+    const arrivals = new Waiters();
     // Listen first, so that a partition is either listed or heard of.
     using _listening = this.listen((partitions) => {
       for (const name of partitions) if (isWanted(name)) changed.add(name);
-      if (changed.size > 0) wake();
+      if (changed.size > 0) arrivals.check();
     });
-    const onAbort = (): void => wake();
-    signal?.addEventListener('abort', onAbort);
-    try {
-      const stored = (sinceMs === undefined ? [] : patterns).flatMap((pattern) =>
-        pattern.endsWith('*')
-          ? [...store.summaries({ prefix: pattern.slice(0, -1) })]
-          : (store.summary(pattern) ?? []),
-      );
-      // @mutation emptied-partitions-unlisted
-      const listed = stored.filter(({ head }) => head > 0);
-      const wanted = new Set(listed.map(({ partition }) => partition).filter(isWanted));
-      for (const names of chunksOf([...wanted], LIMITS.rangesMax)) {
-        yield { changes: names.flatMap((name) => this.#changeSince(name, sinceMs)) };
-        await runtime.nextIteration();
-      }
-      // @mutation listed-before-listening
-      while (signal?.aborted !== true) {
-        const chunks = [...chunksOf([...changed], LIMITS.rangesMax)];
-        changed.clear();
-        const completeMs = clocks.stampMs();
-        for (const names of chunks.slice(0, -1)) yield { changes: this.#changesOf(names) };
-        yield { changes: this.#changesOf(chunks.at(-1) ?? []), completeMs };
-        await runtime.pause(everyMs, signal);
-        if (changed.size > 0 || signal?.aborted) continue;
-        await new Promise<void>((resolve) => {
-          wake = resolve;
-        });
-      }
-    } finally {
-      signal?.removeEventListener('abort', onAbort);
+    const stored = (sinceMs === undefined ? [] : patterns).flatMap((pattern) =>
+      pattern.endsWith('*')
+        ? [...store.summaries({ prefix: pattern.slice(0, -1) })]
+        : (store.summary(pattern) ?? []),
+    );
+    // @mutation emptied-partitions-unlisted
+    const listed = stored.filter(({ head }) => head > 0);
+    const wanted = new Set(listed.map(({ partition }) => partition).filter(isWanted));
+    for (const names of chunksOf([...wanted], LIMITS.rangesMax)) {
+      yield { changes: names.flatMap((name) => this.#changeSince(name, sinceMs)) };
+      await runtime.nextIteration();
+    }
+    // @mutation listed-before-listening
+    while (signal?.aborted !== true) {
+      const chunks = [...chunksOf([...changed], LIMITS.rangesMax)];
+      changed.clear();
+      const completeMs = clocks.stampMs();
+      for (const names of chunks.slice(0, -1)) yield { changes: this.#changesOf(names) };
+      yield { changes: this.#changesOf(chunks.at(-1) ?? []), completeMs };
+      await runtime.pause(everyMs, signal);
+      if (changed.size === 0) await arrivals.next(signal);
     }
   }
 

@@ -24,6 +24,7 @@ import {
   passedTo,
   placeAt,
 } from '@mendlog/transport/tail';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import { runCooperatively } from '../../common/run-cooperatively.ts';
 import { isMajorityAlive } from '../../peers/peer-heartbeats.ts';
 import type { LevelOf } from '../../protocol/record-service.ts';
@@ -342,22 +343,13 @@ class Reader implements Disposable {
       throw stall ?? new MendlogError('UNAVAILABLE', `${peers.self} is far behind in ${partition}`);
   }
 
-  async #until(isDone: () => boolean, timeoutMs?: number): Promise<void> {
+  async #until(isDone: () => boolean, timeoutMs = Number.POSITIVE_INFINITY): Promise<void> {
     const { runtime } = this.#parts;
-    let isOver = false;
-    const giveUp = (): void => {
-      isOver = true;
-      this.#wake();
-    };
-    if (isDone()) return;
-    const timer = timeoutMs === undefined ? undefined : runtime.setTimeout(giveUp, timeoutMs);
-    try {
-      while (!isOver && !isDone()) {
-        this.#expectServed();
-        await this.#change(this.#watch.beginning);
-      }
-    } finally {
-      runtime.clearTimeout(timer);
+    const untilMs = runtime.now() + timeoutMs;
+    while (!isDone()) {
+      this.#expectServed();
+      const leftMs = Math.max(0, untilMs - runtime.now());
+      if (!(await endsWithin(runtime, leftMs, this.#change(this.#watch.beginning)))) return;
     }
   }
 

@@ -2,10 +2,11 @@
  * Polls for all leases of a client together: one request renews those that it holds, and another watches those that it
  * wants.
  */
-import { LIMITS } from '@mendlog/core';
+import { chunksOf, LIMITS } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
+import { SharedTask } from '@mendlog/transport/tasks';
 import { perPool } from '../connections/per-pool.ts';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 import { untilSilent } from '../connections/until-silent.ts';
@@ -14,6 +15,8 @@ type Send<Result> = (
   calls: NodeCalls['consuming'],
   how: { timeoutMs: number; signal: AbortSignal },
 ) => Promise<Result>;
+/** Asks for the states of some leases. */
+type Ask<Lease, State> = (leases: Lease[], ...via: Parameters<Send<State[]>>) => Promise<State[]>;
 type Wanted = [partition: string, name: string];
 type Held = [...Wanted, owner: string, generation: string];
 
@@ -24,6 +27,8 @@ interface Waiter<Lease, State> {
   onState(state: State): boolean;
   onError(thrown: unknown): undefined;
 }
+
+type Waiting<Lease, State> = Waiter<Lease, State> & PromiseWithResolvers<void>;
 
 const RENEW_MS = 1000;
 const STANDBY_MS = 500;
@@ -48,70 +53,52 @@ export function callLeases<Result>(
 class LeasePoll<Lease, State> {
   readonly #pool: NodePool;
   readonly #intervalMs: number;
-  readonly #sender: (leases: Lease[]) => Send<State[]>;
-  readonly #waiters = new Map<Waiter<Lease, State>, { resolve(): void; reject(thrown: unknown): void }>();
-  #running: AbortController | undefined;
+  readonly #ask: Ask<Lease, State>;
+  readonly #polling = new SharedTask<Waiting<Lease, State>>((waiters) => {
+    const running = new AbortController();
+    void this.#run(waiters, running.signal);
+    return { stop: () => running.abort() };
+  });
 
-  constructor(pool: NodePool, intervalMs: number, sender: (leases: Lease[]) => Send<State[]>) {
+  constructor(pool: NodePool, intervalMs: number, ask: Ask<Lease, State>) {
     this.#pool = pool;
     this.#intervalMs = intervalMs;
-    this.#sender = sender;
-  }
-
-  /** Polls once, and resolves to the state of each lease. */
-  async #ask(leases: readonly Lease[]): Promise<State[]> {
-    const pages: Promise<State[]>[] = [];
-    for (let at = 0; at < leases.length; at += LIMITS.rangesMax)
-      pages.push(callLeases(this.#pool, this.#sender(leases.slice(at, at + LIMITS.rangesMax))));
-    return ([] as State[]).concat(...(await Promise.all(pages)));
+    this.#ask = ask;
   }
 
   /** Includes a lease in the polls, until a callback ends the wait or the signal aborts. */
   async wait(waiter: Waiter<Lease, State>, signal: AbortSignal | undefined): Promise<void> {
-    if (this.#running === undefined) {
-      this.#running = new AbortController();
-      void this.#run(this.#running.signal);
-    }
-    try {
-      await untilAborted(
-        signal,
-        () => new Promise<void>((resolve, reject) => this.#waiters.set(waiter, { resolve, reject })),
-      );
-    } catch (thrown) {
+    const waiting = { ...waiter, ...Promise.withResolvers<void>() };
+    using _polled = this.#polling.join(waiting);
+    await untilAborted(signal, () => waiting.promise).catch((thrown: unknown) => {
       if (!signal?.aborted) throw thrown;
-    } finally {
-      this.#waiters.delete(waiter);
-      if (this.#waiters.size === 0) {
-        this.#running?.abort();
-        this.#running = undefined;
-      }
-    }
+    });
   }
 
   /** Polls repeatedly and passes the results to the waiters, until the signal aborts. Never rejects. */
-  async #run(signal: AbortSignal): Promise<void> {
+  async #run(waiters: ReadonlySet<Waiting<Lease, State>>, signal: AbortSignal): Promise<void> {
+    const tell = (waiter: Waiting<Lease, State>, isOver: () => boolean | undefined): void => {
+      if (waiters.has(waiter)) Promise.try(isOver).then((over) => over && waiter.resolve(), waiter.reject);
+    };
     for (let pauseMs = this.#intervalMs; !signal.aborted;) {
       await this.#pool.runtime.pause(pauseMs, signal);
-      const waiters = signal.aborted ? [] : [...this.#waiters.keys()];
+      const asked = signal.aborted ? [] : [...waiters];
       try {
-        const states = await this.#ask(waiters.map(({ lease }) => lease));
-        for (const [i, waiter] of waiters.entries())
-          this.#tell(waiter, () => waiter.onState(states[i] as State));
+        const states = await this.#statesOf(asked.map(({ lease }) => lease));
+        for (const [i, waiter] of asked.entries()) tell(waiter, () => waiter.onState(states[i] as State));
         pauseMs = this.#intervalMs;
       } catch (thrown) {
-        for (const waiter of waiters) this.#tell(waiter, () => waiter.onError(thrown));
+        for (const waiter of asked) tell(waiter, () => waiter.onError(thrown));
         pauseMs = RETRY_MS;
       }
     }
   }
 
-  #tell(waiter: Waiter<Lease, State>, isOver: () => boolean | undefined): void {
-    const waiting = this.#waiters.get(waiter);
-    try {
-      if (waiting !== undefined && isOver()) waiting.resolve();
-    } catch (thrown) {
-      waiting?.reject(thrown);
-    }
+  async #statesOf(leases: readonly Lease[]): Promise<State[]> {
+    const pages = chunksOf(leases, LIMITS.rangesMax).map((page) =>
+      callLeases(this.#pool, (...via) => this.#ask(page, ...via)),
+    );
+    return ([] as State[]).concat(...(await Promise.all(pages)));
   }
 }
 
@@ -126,18 +113,8 @@ interface LeasePolls {
 }
 
 export const leasePollsOf: (pool: NodePool) => LeasePolls = perPool((pool) => ({
-  held: new LeasePoll(
-    pool,
-    RENEW_MS,
-    (leases: Held[]) =>
-      ({ keep }, how) =>
-        keep.mutate({ leases }, how),
-  ),
-  wanted: new LeasePoll(
-    pool,
-    STANDBY_MS,
-    (leases: Wanted[]) =>
-      ({ watch }, how) =>
-        watch.mutate({ leases }, how),
+  held: new LeasePoll(pool, RENEW_MS, (leases: Held[], { keep }, how) => keep.mutate({ leases }, how)),
+  wanted: new LeasePoll(pool, STANDBY_MS, (leases: Wanted[], { watch }, how) =>
+    watch.mutate({ leases }, how),
   ),
 }));

@@ -4,7 +4,7 @@ import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { Subscription } from '@mendlog/transport/calls';
 import { itemsOf } from '@mendlog/transport/items';
 import { isTransient, type TailSource } from '@mendlog/transport/tail';
-import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import { SharedTask, type Task, tasksOf } from '@mendlog/transport/tasks';
 import { perPool } from '../connections/per-pool.ts';
 import type { NodeConnection, NodePool } from '../connections/pick-and-pool-nodes.ts';
 
@@ -16,65 +16,31 @@ interface Subscribed {
 
 const CHECK_MS = 250;
 
-/** Moves a client's tails when a node falls silent or returns. While no node changes, it looks at no tail. */
-class TailMoves {
-  readonly #pool: NodePool;
-  readonly #tails = new Map<NodeConnection, Set<Subscribed>>();
-  #task: Task | undefined;
-  #conditions = '';
-
-  constructor(pool: NodePool) {
-    this.#pool = pool;
-  }
-
-  add(tail: Subscribed): Disposable {
-    const own = this.#tails.getOrInsertComputed(tail.connection, () => new Set()).add(tail);
-    if (this.#task === undefined) this.#conditions = this.#currentConditions();
-    this.#task ??= tasksOf(this.#pool.runtime)
-      .every('tail-moves', CHECK_MS, () => this.#check())
-      .withoutBackoff()
-      .unref();
-    return {
-      [Symbol.dispose]: () => {
-        if (own.delete(tail) && own.size === 0) this.#tails.delete(tail.connection);
-        if (this.#tails.size > 0) return;
-        this.#task?.stop();
-        this.#task = undefined;
-      },
-    };
-  }
-
-  #currentConditions(): string {
-    const pool = this.#pool;
-    if (pool.layout === undefined) return '';
-    const conditionOf = (one: NodeConnection): string =>
-      [one.url, one.isResponsive, one.aside, pool.isBypassed(one)].join();
-    return pool
-      .nodesFor('')
-      .map(({ connection }) => conditionOf(connection))
-      .join();
-  }
-
-  #check(): void {
-    const conditions = this.#currentConditions();
-    const hasChanged = conditions !== this.#conditions;
-    this.#conditions = conditions;
-    for (const [connection, tails] of conditions === '' ? [] : this.#tails) {
-      if (!hasChanged && connection.isResponsive) continue;
-      const moving = new MendlogError('CONNECTION_LOST', `the tail has left ${connection.url}`);
-      for (const { partition, moved } of tails)
-        if (!connection.isResponsive || this.#hasBetter(partition, connection)) moved.abort(moving);
-    }
-  }
-
-  #hasBetter(partition: string, connection: NodeConnection): boolean {
-    const best = this.#pool.tryPeek(partition);
-    // If no node can take a new tail, this one stays.
-    return !(best instanceof MendlogError) && best !== connection;
-  }
+/** Moves a client's tails when a node falls silent or returns. While all respond and none changes, it looks at no tail. */
+function startMoves(pool: NodePool, tails: ReadonlySet<Subscribed>): Task {
+  const nodes = (): NodeConnection[] => (pool.layout ? pool.nodesFor('').map((one) => one.connection) : []);
+  const conditionOf = (one: NodeConnection): string =>
+    [one.url, one.isResponsive, one.aside, pool.isBypassed(one)].join();
+  let conditions = nodes().map(conditionOf).join();
+  const check = (): void => {
+    const [all, before] = [nodes(), conditions];
+    conditions = all.map(conditionOf).join();
+    const hasChanged = conditions !== before;
+    if (all.length === 0 || (!hasChanged && all.every(({ isResponsive }) => isResponsive))) return;
+    for (const tail of tails)
+      if (!tail.connection.isResponsive || (hasChanged && hasBetter(pool, tail)))
+        tail.moved.abort(new MendlogError('CONNECTION_LOST', `the tail has left ${tail.connection.url}`));
+  };
+  return tasksOf(pool.runtime).every('tail-moves', CHECK_MS, check).withoutBackoff().unref();
 }
 
-const movesOf = perPool((pool) => new TailMoves(pool));
+function hasBetter(pool: NodePool, { partition, connection }: Subscribed): boolean {
+  const best = pool.tryPeek(partition);
+  // If no node can take a new tail, this one stays.
+  return !(best instanceof MendlogError) && best !== connection;
+}
+
+const movesOf = perPool((pool) => new SharedTask<Subscribed>((tails) => startMoves(pool, tails)));
 
 /** Returns the source of one tail. `windowBytes` bounds how far a node sends ahead. */
 export function tailSourceOf(pool: NodePool, windowBytes?: number): TailSource {
@@ -90,7 +56,7 @@ export function tailSourceOf(pool: NodePool, windowBytes?: number): TailSource {
     await untilAborted(signal, () => pool.ready());
     const connection = (tried.length > 0 && pool.pickOther(partition, tried)) || pool.peek(partition);
     using moved = new LinkedAbort(signal);
-    using _watched = movesOf(pool).add({ partition, connection, moved });
+    using _watched = movesOf(pool).join({ partition, connection, moved });
     try {
       const options = { signal: moved.signal, windowBytes };
       for await (const item of itemsOf<Item>((how) => callOf(connection).subscribe(input, how), options)) {

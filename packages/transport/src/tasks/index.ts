@@ -1,5 +1,6 @@
 /** The supervision of background work. */
 export type { Task } from './repeating-task.ts';
+export { SharedTask } from './shared-task.ts';
 export type { FailingTask, TaskCounts } from './task-supervisor.ts';
 export {
   isStrictByEnvironment,

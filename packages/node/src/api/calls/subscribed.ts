@@ -5,7 +5,7 @@
 
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Task } from '@mendlog/transport/tasks';
+import { SharedTask } from '@mendlog/transport/tasks';
 import type { Identity } from '../../protocol/identity.ts';
 import type { Tails } from '../../protocol/record-service.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
@@ -14,14 +14,8 @@ import { watchStanding } from '../access/watch-standing.ts';
 /** How often the tokens of idle subscriptions are checked. */
 const CHECK_MS = 100;
 
-interface TokenChecks {
-  /** The function that checks each subscription's token. */
-  readonly subscriptions: Map<AbortController, () => void>;
-  readonly task: Task;
-}
-
 /** The checks of each process that has subscriptions, by its `standing`. */
-const checks = new WeakMap<() => string, TokenChecks>();
+const checks = new WeakMap<() => string, SharedTask<() => void>>();
 
 /** Aborts a subscription once its token is no longer served, until the result is disposed of. */
 function checkedWhileIdle(
@@ -31,34 +25,22 @@ function checkedWhileIdle(
 ): Disposable | undefined {
   if (expectServed === undefined || standing === undefined) return undefined;
   expectServed();
-  const { subscriptions, task } = checks.getOrInsertComputed(standing, () => startChecks(runtime, standing));
-  subscriptions.set(subscription, expectServed);
-  return {
-    [Symbol.dispose]() {
-      subscriptions.delete(subscription);
-      if (subscriptions.size > 0) return;
-      task.stop();
-      checks.delete(standing);
-    },
-  };
+  const shared = checks.getOrInsertComputed(standing, () => sharedChecks(runtime, standing));
+  return shared.join(() => {
+    try {
+      expectServed();
+    } catch (thrown) {
+      subscription.abort(thrown);
+    }
+  });
 }
 
-function startChecks(runtime: Runtime, standing: () => string): TokenChecks {
-  const subscriptions: TokenChecks['subscriptions'] = new Map();
-  const task = watchStanding(
-    runtime,
-    { task: 'subscription-token-check', everyMs: CHECK_MS, standing },
-    () => {
-      for (const [subscription, expectServed] of subscriptions) {
-        try {
-          expectServed();
-        } catch (thrown) {
-          subscription.abort(thrown);
-        }
-      }
-    },
+function sharedChecks(runtime: Runtime, standing: () => string): SharedTask<() => void> {
+  return new SharedTask((all) =>
+    watchStanding(runtime, { task: 'subscription-token-check', everyMs: CHECK_MS, standing }, () => {
+      for (const check of all) check();
+    }),
   );
-  return { subscriptions, task };
 }
 
 export async function* subscribed<Item>(

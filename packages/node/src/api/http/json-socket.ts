@@ -1,4 +1,4 @@
-/** One tRPC WebSocket: its pings, calls in flight and unsent responses, which tRPC itself does not track. */
+/** One tRPC WebSocket: its calls in flight and unsent responses, which tRPC itself does not track. */
 import type { IncomingMessage } from 'node:http';
 import { drainingError } from '@mendlog/core';
 import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
@@ -14,10 +14,6 @@ const CLOSE_TIMEOUT_MS = 1000;
 
 export class JsonSocket implements Viewer {
   readonly request: IncomingMessage;
-  readonly wantsBeats: boolean;
-  /** Pings sent since the socket was last active. */
-  missedPings = 0;
-  pingedMs = 0;
   readonly #socket: WebSocket;
   readonly #output: CallOutput;
   #calls = 0;
@@ -26,7 +22,6 @@ export class JsonSocket implements Viewer {
 
   constructor(socket: WebSocket, request: IncomingMessage, output: CallOutput) {
     this.request = request;
-    this.wantsBeats = /[?&]beats=1/.test(request.url ?? '');
     this.#socket = socket;
     this.#output = output;
   }

@@ -12,7 +12,6 @@ import type { Duplex } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { AnyTRPCRouter } from '@trpc/server';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -24,6 +23,7 @@ import { refuseSocket } from './malformed-request.ts';
 import { offHeap } from './off-heap.ts';
 import { type SpreadPeers, spreadViewers } from './spread-viewers.ts';
 import { StandIns } from './stand-ins.ts';
+import { PING_TURN_MS, StreamPings } from './stream-pings.ts';
 import { spacedPingMs } from './viewer-connections.ts';
 
 export interface JsonSocketsOptions {
@@ -40,7 +40,6 @@ export interface JsonSocketsOptions {
 
 /** The time between two pings of a socket, while there are few. Beats come twice as often. */
 const PING_MS = 10_000;
-const TURNS_PER_PING = 10;
 /** Consecutive missed pings before a connection is closed. */
 const MISSED_PINGS_MAX = 2;
 
@@ -63,11 +62,10 @@ export class JsonSockets {
     WebSocket: TextSocket,
     maxPayload: LIMITS.jsonBodyBytesMax,
   });
-  /** In the order of their turns. */
   readonly #connections = new Map<WebSocket, JsonSocket>();
   readonly #buffers = new JsonSocketBuffers();
   readonly #spreading: Disposable | undefined;
-  readonly #pings: Task;
+  readonly #pings: StreamPings;
 
   constructor(options: JsonSocketsOptions) {
     this.#options = options;
@@ -81,13 +79,7 @@ export class JsonSockets {
     });
     const { runtime, peers, pingMs = PING_MS } = options;
     this.#spreading = peers && spreadViewers(runtime, peers, this.#connections);
-    this.#pings = tasksOf(runtime)
-      .every('json-pings', pingMs / TURNS_PER_PING, () => {
-        // Read pending input first, so that a stall in this process does not make clients look dead.
-        runtime.setImmediate(() => this.#ping(pingMs));
-      })
-      .withoutBackoff()
-      .unref();
+    this.#pings = new StreamPings(runtime, (PING_TURN_MS * pingMs) / PING_MS);
   }
 
   get connections(): number {
@@ -95,7 +87,7 @@ export class JsonSockets {
   }
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    const { connectionsMax, faults, runtime } = this.#options;
+    const { connectionsMax, faults } = this.#options;
     const { remoteAddress } = request.socket;
     if (this.connections >= connectionsMax) {
       faults.record('too-many-connections', remoteAddress);
@@ -103,21 +95,17 @@ export class JsonSockets {
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
-      const connection = new JsonSocket(webSocket, request, this.#options.outputOf(socket));
-      connection.pingedMs = runtime.now();
-      const markAlive = (): void => {
-        connection.missedPings = 0;
-      };
-      this.#connections.set(webSocket, connection);
+      this.#connections.set(webSocket, new JsonSocket(webSocket, request, this.#options.outputOf(socket)));
       this.#buffers.watch(webSocket, socket, () => {
         faults.record('too-many-connections', remoteAddress);
         webSocket.terminate();
       });
-      webSocket.on('pong', markAlive);
-      webSocket.on('message', markAlive);
-      webSocket.on('close', () => this.#connections.delete(webSocket));
-      if (connection.wantsBeats && socket instanceof Socket) socket.setKeepAlive(true, 2 * PING_MS);
-      if (connection.wantsBeats) webSocket.send(this.#beat);
+      const wantsBeats = /[?&]beats=1/.test(request.url ?? '');
+      const pinging = wantsBeats ? this.#sendBeats(webSocket, socket) : this.#sendPings(webSocket);
+      webSocket.on('close', () => {
+        this.#connections.delete(webSocket);
+        pinging[Symbol.dispose]();
+      });
       this.#server.emit('connection', webSocket, request);
     });
   }
@@ -138,38 +126,37 @@ export class JsonSockets {
   }
 
   close(): void {
-    this.#pings.stop();
     this.#spreading?.[Symbol.dispose]();
     for (const webSocket of this.#connections.keys()) webSocket.terminate();
     this.#server.close();
   }
 
-  /** The time in which every socket has a turn. */
-  get #roundMs(): number {
+  /** A page that gets nothing for the time in a beat should send a PING. */
+  #sendBeats(webSocket: WebSocket, socket: Duplex): Disposable {
     const { pingMs = PING_MS } = this.#options;
-    return Math.max(pingMs / 2, spacedPingMs(this.connections));
+    const intervalMs = (): number => Math.max(pingMs / 2, spacedPingMs(this.connections));
+    const beat = (): void => webSocket.send(`PONG ${Math.ceil(intervalMs() + PING_TURN_MS)}`);
+    if (socket instanceof Socket) socket.setKeepAlive(true, 2 * PING_MS);
+    beat();
+    return this.#pings.every(intervalMs, () => webSocket.bufferedAmount === 0 && beat());
   }
 
-  /** A page that gets nothing for the time in this text should send a PING. */
-  get #beat(): string {
-    return `PONG ${Math.ceil(this.#roundMs + PING_MS / TURNS_PER_PING)}`;
-  }
-
-  #ping(pingMs: number): void {
-    const [nowMs, beat, turnMs] = [this.#options.runtime.now(), this.#beat, pingMs / TURNS_PER_PING];
-    const count = Math.ceil((this.connections * turnMs) / this.#roundMs);
-    for (const [webSocket, connection] of this.#connections.entries().take(count).toArray()) {
-      this.#connections.delete(webSocket);
-      this.#connections.set(webSocket, connection);
-      if (connection.wantsBeats) {
-        if (webSocket.bufferedAmount === 0) webSocket.send(beat);
-      } else if (nowMs - connection.pingedMs < pingMs - turnMs / 2) continue;
-      else if (connection.missedPings++ < MISSED_PINGS_MAX) webSocket.ping();
+  #sendPings(webSocket: WebSocket): Disposable {
+    const { runtime, faults, pingMs = PING_MS } = this.#options;
+    const intervalMs = (): number => Math.max(pingMs, spacedPingMs(this.connections));
+    let missed = 0;
+    const markAlive = (): void => {
+      missed = 0;
+    };
+    const ping = (): void => {
+      if (missed++ < MISSED_PINGS_MAX) webSocket.ping();
       else {
-        this.#options.faults.record('silent', undefined);
+        faults.record('silent', undefined);
         webSocket.terminate();
       }
-      connection.pingedMs = nowMs;
-    }
+    };
+    webSocket.on('pong', markAlive).on('message', markAlive);
+    // Read pending input first, so that a stall in this process does not make clients look dead.
+    return this.#pings.every(intervalMs, () => runtime.setImmediate(ping));
   }
 }

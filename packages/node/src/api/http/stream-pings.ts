@@ -1,37 +1,32 @@
-/** Pings event streams together, once a second, because waking the process for each costs more than its ping. */
+/** Pings event streams and sockets in turns, because waking the process for each costs more than its ping. */
 import type { Runtime } from '@mendlog/transport/runtime';
-import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import { SharedTask, tasksOf } from '@mendlog/transport/tasks';
 
-const TURN_MS = 1000;
+export const PING_TURN_MS = 1000;
 
 export class StreamPings {
-  readonly #runtime: Runtime;
-  readonly #streams = new Set<{ readonly ping: () => void; readonly turns: number; turnsLeft: number }>();
-  #task: Task | undefined;
+  readonly #turnMs: number;
+  readonly #turns: SharedTask<() => void>;
 
-  constructor(runtime: Runtime) {
-    this.#runtime = runtime;
+  constructor(runtime: Runtime, turnMs: number = PING_TURN_MS) {
+    this.#turnMs = turnMs;
+    this.#turns = new SharedTask((streams) => {
+      const turn = (): void => {
+        for (const takeTurn of streams) takeTurn();
+      };
+      return tasksOf(runtime).every('viewer-pings', turnMs, turn).withoutBackoff().unref();
+    });
   }
 
-  /** Calls `ping` at about this interval, until the result is disposed of. */
-  every(intervalMs: number, ping: () => void): Disposable {
-    const turns = Math.floor(intervalMs / TURN_MS);
-    const stream = { ping, turns, turnsLeft: turns };
-    if (this.#streams.add(stream).size === 1)
-      this.#task = tasksOf(this.#runtime).every('event-stream-pings', TURN_MS, () => this.#turn());
-    return {
-      [Symbol.dispose]: () => {
-        this.#streams.delete(stream);
-        if (this.#streams.size === 0) this.#task?.stop();
-      },
-    };
-  }
-
-  #turn(): void {
-    for (const stream of this.#streams) {
-      if (--stream.turnsLeft > 0) continue;
-      stream.turnsLeft = stream.turns;
-      stream.ping();
-    }
+  /** Calls `ping` until the result is disposed of. After each call, `intervalMs` says when the next is due. */
+  every(intervalMs: () => number, ping: () => void): Disposable {
+    const turns = (): number => Math.floor(intervalMs() / this.#turnMs);
+    // Those that connect together get different turns.
+    let turnsLeft = turns() - (this.#turns.members.size % turns());
+    return this.#turns.join(() => {
+      if (--turnsLeft > 0) return;
+      turnsLeft = turns();
+      ping();
+    });
   }
 }

@@ -37,7 +37,8 @@ export async function serveEvents(
   // A write fails only when the client has left, which aborts the subscription too.
   const send = (text: string): Promise<void> => stream.write(text).catch(() => {});
   void send(named('connected', JSON.stringify(client)));
-  using _pinging = pings.every(ping.intervalMs, () => response.writableNeedDrain || response.write(PING));
+  const sendPing = (): boolean => response.writableNeedDrain || response.write(PING);
+  using _pinging = pings.every(() => ping.intervalMs, sendPing);
   try {
     for await (const [id, data] of (await subscribing) as AsyncIterable<TrackedEnvelope<unknown>>) {
       await send(`data: ${JSON.stringify(data)}\nid: ${id}\n\n\n`);

@@ -5,6 +5,7 @@ import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { low48 } from '@mendlog/storage/formats';
 import type { Change, ChangesPage, ChangesRequest } from '@mendlog/transport/tail';
+import { SharedTask } from '@mendlog/transport/tasks';
 import { Waiters } from '@mendlog/transport/timed-waits';
 import type { CommonParts } from '../../peers/common-parts.ts';
 import type { ReplicaState, StatesRequest, StatesResponse } from '../../protocol/peer-calls/read-calls.ts';
@@ -36,26 +37,20 @@ export function stateText({ head, root }: ReplicaState): string {
 
 export class ChangeFeed {
   readonly #parts: FeedParts;
-  readonly #listeners = new Set<Listener>();
-  #unlisten: (() => void) | undefined;
+  readonly #listening: SharedTask<Listener>;
 
   constructor(parts: FeedParts) {
     this.#parts = parts;
+    this.#listening = new SharedTask((listeners) => ({
+      stop: parts.store.onArrival(({ partitions }) => {
+        for (const listener of listeners) listener(partitions);
+      }),
+    }));
   }
 
   /** Calls back after each commit that adds records. All listeners share one of the store's. */
   listen(listener: Listener): Disposable {
-    this.#unlisten ??= this.#parts.store.onArrival(({ partitions }) => {
-      for (const one of this.#listeners) one(partitions);
-    });
-    this.#listeners.add(listener);
-    return {
-      [Symbol.dispose]: () => {
-        if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
-        this.#unlisten?.();
-        this.#unlisten = undefined;
-      },
-    };
+    return this.#listening.join(listener);
   }
 
   /** Answers as a witness, once this replica has reached the asked heads or has waited for that. */

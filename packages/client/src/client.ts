@@ -56,12 +56,12 @@ import {
 } from './consumers/handlers.ts';
 import { runningConsumersOf } from './consumers/running-consumers.ts';
 import { copyOptions } from './copy-options.ts';
-import { type ConsumedRecord, Partition, type TailedRecord } from './partition.ts';
-import { abortableIterator } from './reads/abortable-iterator.ts';
+import { Partition } from './partition.ts';
 import { batchingIdReads } from './reads/id-read-batcher.ts';
 import { KeyReadBatcher } from './reads/key-read-batcher.ts';
+import type { ConsumedRecord, TailedRecord } from './reads/record-decoder.ts';
 import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.ts';
-import { pagesOfPatterns, TAIL_PATTERN_OPTION_NAMES, type TailPatternOptions } from './reads/tail-options.ts';
+import { TAIL_PATTERN_OPTION_NAMES, type TailPatternOptions, tailRecords } from './reads/tail-options.ts';
 import { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import { PendingWrites } from './writes/pending-writes.ts';
 import { type AppendRetries, DEFAULT_RETRIES } from './writes/retry-limits-and-backoff.ts';
@@ -339,12 +339,7 @@ export function createClientOn(
 
   function tail<T>(patterns: string | readonly string[], options: TailPatternOptions<T> = {}) {
     checkNames('tail', options, TAIL_PATTERN_OPTION_NAMES);
-    const [names, codec] = [checkedPatterns(patterns), codecOf(options)];
-    const given = { ...options, from: copyOptions(options.from) };
-    return abortableIterator(options.signal, (signal) => {
-      const pages = pagesOfPatterns(names, { pool, seen, consistency }, { ...given, signal });
-      return Partition.tailed(pages, (name) => partition(name, { codec }), given);
-    });
+    return tailRecords(checkedPatterns(patterns), { ...shared, codec: codecOf(options) }, options);
   }
 
   const searches = new Searches(pool, consistency);

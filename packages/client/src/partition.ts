@@ -4,12 +4,10 @@ import {
   checkNames,
   checkPartitionName,
   type Draft,
-  decodeFrame,
   draftBytes,
   draftHasPutKey,
   draftOf,
   errorOfCall,
-  formatVersion,
   frameIsTombstone,
   frameVersion,
   isSerialPartition,
@@ -34,8 +32,6 @@ import {
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
-import { uidOf } from '@mendlog/transport/record-uid';
-import type { TailCursor } from '@mendlog/transport/tail';
 import { type EraseOptions, eraseWithCopies } from './admin/erase.ts';
 import type { PartitionAdmin } from './admin/partition-admin.ts';
 import {
@@ -72,18 +68,17 @@ import {
 } from './consumers/handlers.ts';
 import { runningConsumersOf } from './consumers/running-consumers.ts';
 import { copyOptions } from './copy-options.ts';
-import { abortableIterator } from './reads/abortable-iterator.ts';
 import { flattenPages } from './reads/flatten-pages.ts';
 import type { ReadById } from './reads/id-read-batcher.ts';
 import type { KeyReadBatcher } from './reads/key-read-batcher.ts';
-import { type ReadRecord, RecordDecoder } from './reads/record-decoder.ts';
-import { type Entry, listedPages, type RecordSource, scannedPages } from './reads/record-listings.ts';
 import {
-  type CursoredPage,
-  pagesOfPartition,
-  TAIL_OPTION_NAMES,
-  type TailOptions,
-} from './reads/tail-options.ts';
+  type ConsumedRecord,
+  type ReadRecord,
+  RecordDecoder,
+  type TailedRecord,
+} from './reads/record-decoder.ts';
+import { type Entry, listedPages, type RecordSource, scannedPages } from './reads/record-listings.ts';
+import { TAIL_OPTION_NAMES, type TailOptions, tailRecords } from './reads/tail-options.ts';
 import type { KeyedAppends } from './writes/idempotency-key-appends.ts';
 import type { KeyedAppend } from './writes/keyed-requests.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
@@ -92,31 +87,6 @@ import { allStored, expectAllStored, settled, type WriteSettled } from './writes
 import type { WriteBatcher } from './writes/write-batcher.ts';
 import { failAs } from './writes/write-errors.ts';
 import type { WriteHow, WriteResult } from './writes/write-run.ts';
-
-/** A record delivered to a consumer. If `deleted` is true, it is the deletion of a key and has no value. */
-export type ConsumedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
-  /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */
-  readonly uid: string;
-};
-
-/**
- * A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. Pass
- * its `cursor` to `tail({ from })` to resume after it.
- */
-export type TailedRecord<T> = ConsumedRecord<T> & {
-  /** The name of the record's partition. */
-  readonly partition: string;
-  /** Pass it to `tail({ from: cursor })` to resume after this record. A short string. */
-  readonly cursor: TailCursor;
-};
-
-/** The tombstone written by `delete()`. It has a version like any record, but no value. */
-interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
-  /** Always absent. */
-  readonly value?: never;
-  /** Distinguishes a deletion from a record with a value. */
-  readonly deleted: true;
-}
 
 export interface PartitionOptions<T, Input = never> {
   readonly codec: Codec<T, T | Input>;
@@ -453,35 +423,7 @@ export class Partition<T, Input = never> {
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
-    const given = copyOptions(options);
-    return abortableIterator(options.signal, (signal) => {
-      const pages = pagesOfPartition(this.name, this.#options, { ...given, signal });
-      return Partition.tailed(pages, () => this, given);
-    });
-  }
-
-  /** @internal */
-  static tailed<T, Input>(
-    pages: AsyncIterable<CursoredPage>,
-    partitionOf: (name: string) => Partition<T, Input>,
-    { onUnreadable }: Pick<TailOptions, 'onUnreadable'>,
-  ): AsyncGenerator<TailedRecord<T>, void, undefined> {
-    function* recordsOf({ partition, records }: CursoredPage): Generator<TailedRecord<T>, void, undefined> {
-      const source = partitionOf(partition);
-      for (const { frame, cursor } of records) {
-        const record = source.#arrived(frame, onUnreadable);
-        if (record !== undefined) yield Object.assign(record, { partition, cursor });
-      }
-    }
-    async function* decoded(): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
-      for await (const page of pages) yield recordsOf(page);
-    }
-    return flattenPages(decoded());
-  }
-
-  #arrived(frame: Uint8Array, onUnreadable: TailOptions['onUnreadable']): ConsumedRecord<T> | undefined {
-    const record = frameIsTombstone(frame) ? deletedKey(frame) : this.#reader.readOr(frame, onUnreadable);
-    return record && Object.assign(record, { uid: uidOf(frame, record.version) });
+    return tailRecords(this.name, this.#options, options);
   }
 
   /**
@@ -540,7 +482,7 @@ export class Partition<T, Input = never> {
     return {
       pool: source.#options.pool,
       handling,
-      decode: (frame) => source.#arrived(frame, onUnreadable),
+      decode: (frame) => source.#reader.arrived(frame, onUnreadable),
       bytesOf: (partition) => new Partition(partition, { ...source.#options, codec: bytesCodec }),
     };
   }
@@ -659,11 +601,6 @@ export class Partition<T, Input = never> {
     if (consistency === undefined && order === undefined && signal === undefined) return defaults;
     return { level: copyOptions(consistency) ?? defaults.level, order, isSerial: defaults.isSerial, signal };
   }
-}
-
-function deletedKey(frame: Uint8Array): DeletedKey {
-  const { version, timeMs, key = '' } = decodeFrame(frame);
-  return { version: formatVersion(version), id: version.counter, timeMs, key, deleted: true };
 }
 
 function appendsOf<T>(values: readonly T[], ifHead: number | undefined): AtomicWrite<T>[] {

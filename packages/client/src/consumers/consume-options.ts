@@ -121,8 +121,8 @@ export function consumeSettings(
     batchBytesMax = MIB,
     batchWaitMs = 0,
     attemptsMax = deadLetter === undefined ? Number.POSITIVE_INFINITY : 30,
-    onError = (error) =>
-      process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
+    onError = (error: unknown, where = partition) =>
+      process.emitWarning(`consumer ${consumer} of ${where}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
   } = options;
   checkRange('batchRecordsMax', batchRecordsMax, [1, 100_000]);
   checkRange('batchBytesMax', batchBytesMax, [1, 256 * MIB]);

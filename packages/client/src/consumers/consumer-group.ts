@@ -8,7 +8,7 @@ import { backoffMs, LIMITS, MendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
-import { type ConsumeSettings, consumeSettings } from './consume-options.ts';
+import type { ConsumeSettings } from './consume-options.ts';
 import { BatchDelivery, type DeliveryParts } from './deliver-and-retry-batches.ts';
 import type { GroupSettings } from './group-options.ts';
 import { LEASE_BACKOFF, LeaseOutage, type Term } from './held-lease.ts';
@@ -236,12 +236,13 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   }
 
   #settingsOf(partition: string): ConsumeSettings {
-    const { consumer, onActive, onError } = this.#settings;
-    return consumeSettings(partition, consumer, {
+    const { onActive, onError } = this.#settings;
+    return {
       ...this.#settings,
+      partition,
       onActive: (isActive) => onActive?.(isActive, partition),
       onError: (error) => onError(error, partition),
-    });
+    };
   }
 
   /** Reports a partition that the cluster refuses to this worker. Throws if it was given by name. */

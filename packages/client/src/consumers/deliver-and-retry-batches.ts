@@ -156,13 +156,8 @@ export class BatchDelivery<Item extends { readonly version: string }> {
 
   /** Whether one of the records is gone, other than an overwritten one that gets its first call without a backoff. */
   async #isOutdated(records: readonly Waiting<Item>[], signal: AbortSignal): Promise<boolean> {
-    const missing = new Set(
-      await this.#missingAmong(
-        records.map(({ frame }) => frame),
-        signal,
-      ),
-    );
-    const gone = records.filter(({ frame }) => missing.has(frame));
+    const { partition } = this.#settings;
+    const gone = await untilAborted(signal, () => missingAmong(this.#parts.pool, partition, records));
     for (const { frame, record } of gone) {
       if (record === undefined || this.retryAtMs > 0) return true;
       if (!(await this.#isOverwritten(frame, signal).catch(() => false))) return true;
@@ -300,10 +295,6 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     this.#busySinceMs = busySinceMs;
   }
 
-  #missingAmong(frames: readonly Uint8Array[], signal: AbortSignal): Promise<Uint8Array[]> {
-    return untilAborted(signal, () => missingAmong(this.#parts.pool, this.#settings.partition, frames));
-  }
-
   #isOverwritten(frame: Uint8Array, signal: AbortSignal): Promise<boolean> {
     return untilAborted(signal, () => isOverwritten(this.#parts.pool, this.#settings.partition, frame));
   }
@@ -317,7 +308,8 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       await confirm();
       signal.throwIfAborted();
       try {
-        if ((await this.#missingAmong([frame], signal)).length > 0) {
+        const gone = await untilAborted(signal, () => missingAmong(pool, letter.partition, [{ frame }]));
+        if (gone.length > 0) {
           if (await this.#isOverwritten(frame, signal)) return;
           await abandon();
         }

@@ -38,10 +38,10 @@ export interface ConsumePatternOptions<T = unknown>
   readonly onCaughtUp?: (() => void) | undefined;
 }
 
-export interface GroupSettings extends Omit<ConsumePatternOptions, 'codec' | 'schema'> {
+export interface GroupSettings
+  extends Omit<ConsumeSettings, 'onActive'>,
+    Pick<ConsumePatternOptions, 'onActive'> {
   readonly patterns: readonly string[];
-  readonly consumer: string;
-  readonly start: ConsumeSettings['start'];
   readonly concurrency: number;
   readonly except: readonly string[];
   readonly onError: (error: unknown, partition?: string) => void;
@@ -63,23 +63,15 @@ export function groupSettings<T>(
 ): GroupSettings {
   checkConsumerName(consumer);
   const patterns = checkedPatterns(partitions);
-  const {
-    concurrency = 16,
-    except = [],
-    deadLetter = [],
-    onError = (error, partition = patterns.join()) =>
-      process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
-  } = options;
+  const { concurrency = 16, except = [], deadLetter = [], onActive } = options;
   checkRange('concurrency', concurrency, [1, 256]);
-  const { start } = consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
+  const shared = consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
   const left = [except, deadLetter].flat();
   return {
-    ...options,
+    ...shared,
     patterns,
-    consumer,
-    start,
     concurrency: Math.floor(concurrency),
-    onError,
+    onActive,
     except: left.length === 0 ? left : checkedPatterns(left),
   };
 }

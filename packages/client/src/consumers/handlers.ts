@@ -36,7 +36,7 @@ export type ConsumeHandler<Item, Context = ConsumeContext> = (records: Item[], c
 export interface Handling<Item> {
   readonly call: ConsumeHandler<Item>;
   /** Whether only marked records count as handled. It can become true during a call. */
-  readonly usesMarks: boolean;
+  usesMarks: boolean;
   /** Whether a failure concerns only the first unmarked record, and no work is in progress at a mark. */
   readonly isPerRecord: boolean;
 }
@@ -75,11 +75,10 @@ export function handlingRecords<Item extends { readonly version: string }>(
  */
 export function handlingBatches<Item>(handler: ConsumeHandler<Item>): Handling<Item> {
   checkHandler('consume', handler);
-  let usesMarks = String(handler).includes('.markHandled(');
   const call: ConsumeHandler<Item> = (records, context) => {
     let isEnumerated = false;
     const markHandled: ConsumeContext['markHandled'] = (handled) => {
-      usesMarks = true;
+      handling.usesMarks = true;
       context.markHandled(handled);
     };
     const watcher: ProxyHandler<ConsumeContext> = {
@@ -88,19 +87,14 @@ export function handlingBatches<Item>(handler: ConsumeHandler<Item>): Handling<I
         return Reflect.ownKeys(target);
       },
       get(target, name) {
-        usesMarks ||= name === 'markHandled' && !isEnumerated;
+        handling.usesMarks ||= name === 'markHandled' && !isEnumerated;
         return Reflect.get(target, name);
       },
     };
     return handler(records, new Proxy({ ...context, markHandled }, watcher));
   };
-  return {
-    call,
-    get usesMarks() {
-      return usesMarks;
-    },
-    isPerRecord: false,
-  };
+  const handling = { call, usesMarks: String(handler).includes('.markHandled('), isPerRecord: false };
+  return handling;
 }
 
 function checkHandler(method: string, handler: unknown): void {

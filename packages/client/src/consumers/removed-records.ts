@@ -15,24 +15,24 @@ import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 const REQUEST_BYTES = 1024 * 1024;
 
 /**
- * Returns the frames that a quorum read no longer finds, as after an erasure, a trim, or a later write of the frame's
+ * Returns the records that a quorum read no longer finds, as after an erasure, a trim, or a later write of their
  * key. Ignores tombstones, which have no value. Rejects like a read.
  */
-export async function missingAmong(
+export async function missingAmong<Held extends { readonly frame: Uint8Array }>(
   pool: NodePool,
   partition: string,
-  frames: readonly Uint8Array[],
-): Promise<Uint8Array[]> {
-  const left = frames.filter((frame) => !frameIsTombstone(frame));
-  const missing: Uint8Array[] = [];
+  held: readonly Held[],
+): Promise<Held[]> {
+  const left = held.filter(({ frame }) => !frameIsTombstone(frame));
+  const missing: Held[] = [];
   while (left.length > 0) {
     let bytes = 0;
-    const end = left.findIndex(({ length }, i) => {
-      bytes += length;
+    const end = left.findIndex(({ frame }, i) => {
+      bytes += frame.length;
       return i === LIMITS.rangesMax || (i > 0 && bytes > REQUEST_BYTES);
     });
     const asked = left.splice(0, end < 0 ? left.length : end);
-    const ids = asked.map((one) => formatVersion(frameVersion(one)));
+    const ids = asked.map(({ frame }) => formatVersion(frameVersion(frame)));
     const { records } = await pool.read(partition, ({ call }) =>
       call.batches.read.query({ partition, ids, consistency: 'QUORUM' }),
     );

@@ -1,5 +1,7 @@
 /** Decodes frames into the records that the application sees. */
-import { formatVersion, MendlogError, readFrame, unreadable } from '@mendlog/core';
+import { formatVersion, frameIsTombstone, MendlogError, readFrame, unreadable } from '@mendlog/core';
+import { uidOf } from '@mendlog/transport/record-uid';
+import type { TailCursor } from '@mendlog/transport/tail';
 import type { Codec } from '../codec.ts';
 import type { SeenCounters } from '../writes/seen-counters.ts';
 
@@ -16,6 +18,33 @@ export interface ReadRecord<T> {
   /** The decoded value. */
   readonly value: T;
 }
+
+/** A record delivered to a consumer. If `deleted` is true, it is the deletion of a key and has no value. */
+export type ConsumedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
+  /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */
+  readonly uid: string;
+};
+
+/**
+ * A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. Pass
+ * its `cursor` to `tail({ from })` to resume after it.
+ */
+export type TailedRecord<T> = ConsumedRecord<T> & {
+  /** The name of the record's partition. */
+  readonly partition: string;
+  /** Pass it to `tail({ from: cursor })` to resume after this record. A short string. */
+  readonly cursor: TailCursor;
+};
+
+/** The tombstone written by `delete()`. It has a version like any record, but no value. */
+interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
+  /** Always absent. */
+  readonly value?: never;
+  /** Distinguishes a deletion from a record with a value. */
+  readonly deleted: true;
+}
+
+type OnUnreadable = ((error: MendlogError) => void) | undefined;
 
 interface RecordDecoderOptions<T> {
   readonly partition: string;
@@ -52,10 +81,7 @@ export class RecordDecoder<T> {
   }
 
   /** Like `read()`, but if `onUnreadable` is set, passes it any decoding error and returns undefined. */
-  readOr(
-    frame: Uint8Array,
-    onUnreadable: ((error: MendlogError) => void) | undefined,
-  ): ReadRecord<T> | undefined {
+  readOr(frame: Uint8Array, onUnreadable: OnUnreadable): ReadRecord<T> | undefined {
     if (onUnreadable === undefined) return this.read(frame);
     try {
       return this.read(frame);
@@ -65,4 +91,15 @@ export class RecordDecoder<T> {
       return undefined;
     }
   }
+
+  /** Like `readOr()`, for a tail or consumer, which also gets deletions. */
+  arrived(frame: Uint8Array, onUnreadable: OnUnreadable): ConsumedRecord<T> | undefined {
+    const record = frameIsTombstone(frame) ? deletedKey(frame) : this.readOr(frame, onUnreadable);
+    return record && Object.assign(record, { uid: uidOf(frame, record.version) });
+  }
+}
+
+function deletedKey(frame: Uint8Array): DeletedKey {
+  const { version, timeMs, key = '' } = readFrame(frame);
+  return { version: formatVersion(version), id: version.counter, timeMs, key, deleted: true };
 }

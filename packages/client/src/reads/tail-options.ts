@@ -13,6 +13,7 @@ import {
   patternPages,
   type TailBeginning,
   type TailCursor,
+  type TailedFrame,
   type TailGap,
   type TailSettings,
   tailPages,
@@ -20,8 +21,12 @@ import {
 import { timeOf } from '../call-options.ts';
 import type { Codec, Schema } from '../codec.ts';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
+import { copyOptions } from '../copy-options.ts';
 import type { SeenCounters } from '../writes/seen-counters.ts';
+import { abortableIterator } from './abortable-iterator.ts';
 import { startAtCall } from './call-start.ts';
+import { flattenPages } from './flatten-pages.ts';
+import { RecordDecoder, type TailedRecord } from './record-decoder.ts';
 import { tailSourceOf } from './tail-source.ts';
 
 /** The options of `partition.tail()`. */
@@ -85,63 +90,53 @@ export const TAIL_PATTERN_OPTION_NAMES: ReadonlySet<string> = new Set([
   'schema',
 ]);
 
-/** Records of one partition, each with the text of its cursor. */
-export interface CursoredPage {
-  readonly partition: string;
-  readonly records: readonly { readonly frame: Uint8Array; readonly cursor: TailCursor }[];
-}
-
-interface TailParts {
+interface TailParts<T> {
   readonly pool: NodePool;
   readonly seen: SeenCounters;
   readonly consistency: Level | undefined;
+  readonly codec: Pick<Codec<T>, 'decode'>;
 }
 
-/** Yields the pages of `partition.tail()`. A tail from the end starts at this call. */
-export function pagesOfPartition(
-  partition: string,
-  parts: TailParts,
-  options: TailOptions,
-): AsyncGenerator<CursoredPage> {
-  const atCall = startAtCall(parts.pool, { partition, seenTo: parts.seen.of(partition) }, options.signal);
-  return (async function* () {
-    const settings = settingsOf(partition, parts, options, atCall);
-    const textOf = cursorFormatter(partition, settings.sinceMs);
-    for await (const { records } of tailPages(tailSourceOf(parts.pool), partition, settings))
-      yield { partition, records: records.map(({ frame, cursor }) => ({ frame, cursor: textOf(cursor) })) };
-  })();
-}
+/** Follows one partition, or a list of patterns. A tail from the end starts at this call. */
+export function tailRecords<T>(
+  followed: string | readonly string[],
+  { pool, seen, consistency, codec }: TailParts<T>,
+  given: TailOptions,
+): AsyncGenerator<TailedRecord<T>, void, undefined> {
+  const options = { ...given, from: copyOptions(given.from) };
+  const isOne = typeof followed === 'string';
+  const name = isOne ? followed : nameOfPatterns(followed);
+  const own = isOne ? { partition: name, seenTo: seen.of(name) } : { partition: '', seenTo: 0 };
 
-/** Like pagesOfPartition(), for `client.tail()`. */
-export function pagesOfPatterns(
-  patterns: readonly string[],
-  parts: TailParts,
-  options: Omit<TailPatternOptions, 'codec' | 'schema'>,
-): AsyncGenerator<CursoredPage> {
-  const atCall = startAtCall(parts.pool, { partition: '', seenTo: 0 }, options.signal);
-  return (async function* () {
-    const name = nameOfPatterns(patterns);
-    const settings = { ...settingsOf(name, parts, options, atCall), onBegin: options.onBegin };
-    const textOf = cursorFormatter(name, settings.sinceMs);
-    for await (const { partition, records } of patternPages(tailSourceOf(parts.pool), patterns, settings))
-      if (partition !== undefined && records.length > 0)
-        yield { partition, records: records.map(({ frame, cursor }) => ({ frame, cursor: textOf(cursor) })) };
-  })();
+  async function* decodedPages(signal: AbortSignal, atCall: ReturnType<typeof startAtCall>) {
+    const settings = { ...settingsOf(name, options, atCall), consistency, signal };
+    const [source, textOf] = [tailSourceOf(pool), cursorFormatter(name, settings.sinceMs)];
+    function* decoded(partition: string, records: readonly TailedFrame[]) {
+      const reader = new RecordDecoder({ partition, codec, seen });
+      for (const { frame, cursor } of records) {
+        const record = reader.arrived(frame, options.onUnreadable);
+        if (record !== undefined) yield Object.assign(record, { partition, cursor: textOf(cursor) });
+      }
+    }
+    const pages = isOne ? tailPages(source, name, settings) : patternPages(source, followed, settings);
+    for await (const { partition = name, records } of pages) yield decoded(partition, records);
+  }
+
+  return abortableIterator(options.signal, (signal) =>
+    flattenPages(decodedPages(signal, startAtCall(pool, own, signal))),
+  );
 }
 
 /** Applies the defaults. Throws BAD_REQUEST for an invalid start. */
 function settingsOf(
   name: string,
-  { consistency }: TailParts,
-  { from = 'end', patienceMs, signal, onBegin, onTrimmed, onGap, onLost = refuseLoss }: TailOptions,
+  { from = 'end', patienceMs, onBegin, onTrimmed, onGap, onLost = refuseLoss }: TailOptions,
   atCall: Pick<TailSettings, 'from' | 'isWanted'>,
 ): TailSettings {
   const settings = {
-    consistency,
     patienceMs,
-    signal,
-    onBegin(beginning: TailBeginning) {
-      if (beginning.trimmedTo > 0) onTrimmed?.(beginning);
+    onBegin(beginning?: TailBeginning) {
+      if (beginning?.trimmedTo) onTrimmed?.(beginning);
       onBegin?.();
     },
     onGap: onGap ? (gap: TailGap) => onGap(gap) : refuseGap,

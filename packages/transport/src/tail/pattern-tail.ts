@@ -11,10 +11,7 @@ import { type TailedFrame, type TailSettings, tailPages } from './tail.ts';
 import { type Change, mergeChanges, type TailSource } from './tail-messages.ts';
 
 /** `from` must be a time, at which each partition begins. */
-export interface PatternTailSettings extends Omit<TailSettings, 'isWanted' | 'delivered' | 'onBegin'> {
-  /** Called once the nodes report their changes. */
-  readonly onBegin?: (() => void) | undefined;
-}
+export type PatternTailSettings = Omit<TailSettings, 'isWanted' | 'delivered'>;
 
 export interface PatternPage {
   /** Undefined for the empty page that shows the beginning. */

@@ -35,7 +35,8 @@ export interface TailSettings extends OutageSettings, Pick<FollowRequest, 'consi
   readonly isWanted?: ((frame: Uint8Array) => boolean) | undefined;
   /** What earlier tails of the partition have delivered. */
   readonly delivered?: DeliveredRuns | undefined;
-  readonly onBegin?: ((beginning: TailBeginning) => void) | undefined;
+  /** A tail of patterns calls it without an argument, once the nodes report their changes. */
+  readonly onBegin?: ((beginning?: TailBeginning) => void) | undefined;
   /** Called with each gap, and the highest counter that the tail had reached. */
   readonly onGap: (gap: TailGap, reachedTo: number) => void;
   readonly onLost: (record: LostRecord) => void;
@@ -48,6 +49,7 @@ export interface TailedFrame {
 
 export interface TailedPage
   extends Pick<FollowPage, 'cursor' | 'isCaughtUp' | 'state' | 'hasUsedTime' | 'mayEndInWrite'> {
+  readonly partition: string;
   readonly records: TailedFrame[];
 }
 
@@ -82,7 +84,7 @@ export async function* tailPages(
         const records = withoutRepeats(recordsOf(page, settings), delivered, isSerialPartition(partition));
         const { isCaughtUp, state, hasUsedTime, mayEndInWrite } = page;
         ({ cursor } = page);
-        yield { records, cursor, isCaughtUp, state, hasUsedTime, mayEndInWrite };
+        yield { partition, records, cursor, isCaughtUp, state, hasUsedTime, mayEndInWrite };
         isCallingBack = false;
       }
     } catch (thrown) {

@@ -65,10 +65,8 @@ export class WitnessCalls {
       while (due.size > 0) {
         const batch = [...due.values().take(LIMITS.rangesMax)];
         for (const watch of batch) due.delete(watch);
-        await this.#askAbout(
-          node,
-          batch.filter(({ failure }) => failure === undefined),
-        );
+        const watched = batch.filter(({ failure }) => failure === undefined);
+        if (watched.length > 0) await this.#askAbout(node, watched);
       }
     } finally {
       this.#due.delete(node);
@@ -77,12 +75,11 @@ export class WitnessCalls {
 
   async #askAbout(node: string, batch: readonly WatchedPartition[]): Promise<void> {
     const { peers, placement, questionFor, onAnswer } = this.#parts;
-    if (batch.length === 0) return;
-    const questions = batch.map((watch) => questionFor(watch, node));
-    const asked = batch.map(({ partition }, i): [string, number, number] => [
+    const questions = batch.map((watch) => ({ watch, question: questionFor(watch, node) }));
+    const asked = questions.map(({ watch: { partition }, question }): [string, number, number] => [
       partition,
       placement.replicasCounted(partition),
-      (questions[i] as Question).head,
+      question.head,
     ]);
     let response: StatesResponse | undefined;
     try {
@@ -90,14 +87,9 @@ export class WitnessCalls {
     } catch (thrown) {
       for (const watch of batch) watch.error = toMendlogError(thrown);
     }
-    for (const [i, watch] of batch.entries()) {
-      const [question, state] = [questions[i] as Question, response?.states[i]];
-      onAnswer(
-        watch,
-        node,
-        question,
-        response && state ? { ...state, question, end: response.end } : undefined,
-      );
+    for (const [i, { watch, question }] of questions.entries()) {
+      const state = response?.states[i] ?? undefined;
+      onAnswer(watch, node, question, response && state && { ...state, question, end: response.end });
     }
   }
 }

@@ -79,12 +79,8 @@ export interface TailRequest {
   readonly wantsRows?: boolean;
 }
 
-type Selector = (
-  partition: string,
-  records: readonly TailedFrame[],
-  cursorOf: CursorOf,
-) => TailRecord[] | Promise<TailRecord[]>;
-type CursorOf = (record: TailedFrame) => string;
+type Selector = (partition: string, records: readonly TailedFrame[]) => TailRecord[] | Promise<TailRecord[]>;
+type TextOf = (cursor: Cursor) => string;
 
 /** Follows partitions and yields their events. Each event's `id` is a cursor from which to resume. */
 export async function* tailEvents(
@@ -97,7 +93,8 @@ export async function* tailEvents(
   const isOne = typeof partitionId === 'string' && !partitionId.endsWith('*');
   const name = isOne ? partitionId : nameOfPatterns([partitionId].flat());
   const start = startOf(name, request, isOne ? AT_END : atTime(Math.floor(tails.nowMs())));
-  const [recordsOf, textOf] = [selectorOf(request, service), cursorFormatter(name, start.sinceMs)];
+  const textOf = cursorFormatter(name, start.sinceMs);
+  const recordsOf = selectorOf(request, service, textOf);
   const source: TailSource = {
     runtime: tails.runtime,
     follow: (first, ended) => paced((from, closed) => tails.follow(from, closed), first, ended),
@@ -118,9 +115,8 @@ export async function* tailEvents(
     ? tailPages(source, name, settings)
     : patternPages(source, [partitionId].flat(), settings);
   for await (const page of pages) {
-    const partition = 'partition' in page ? page.partition : name;
-    const cursorOf: CursorOf = ({ cursor }) => textOf(cursor);
-    const records = page.records.length === 0 ? [] : await recordsOf(partition ?? '', page.records, cursorOf);
+    const { partition } = page;
+    const records = page.records.length === 0 ? [] : await recordsOf(partition ?? '', page.records);
     // The generators upstream retain the page.
     page.records.length = 0;
     if (first !== undefined || records.length + gaps.length + lost.length > 0) {
@@ -156,9 +152,9 @@ function startAfterEvent(name: string, id: string): TailStart {
  * Returns a function that converts frames to JSON records, keeping only those that match the query, if there is one.
  * Throws BAD_REQUEST for an invalid query.
  */
-function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): Selector {
+function selectorOf({ query, wantsRows }: TailRequest, service: RecordService, textOf: TextOf): Selector {
   const { runtime } = service.tails;
-  if (query === undefined) return (_, records, cursorOf) => records.map((one) => tailRecordOf(one, cursorOf));
+  if (query === undefined) return (_, records) => records.map((one) => tailRecordOf(one, textOf));
   const isAged = hasAges(wantsRows ? parsePipeline(query) : { filter: parseFilter(query), pipes: [] });
   if (isAged && !wantsRows)
     throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
@@ -171,7 +167,7 @@ function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): 
     () => runtime.now(),
     (partition) => service.readingOptions(partition),
   );
-  return async (partition, records, cursorOf) => {
+  return async (partition, records) => {
     const reading = await readingOf(partition);
     const frames = records.map(({ frame }) => frame);
     // An age is measured after the record was written.
@@ -180,7 +176,7 @@ function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): 
     const { plan } = latest;
     const { positions, timesMs, nanos } = plan.on(partition, reading).match(packItems(partition, frames));
     return Array.from(positions, (position, i) => ({
-      ...tailRecordOf(records[position] as TailedFrame, cursorOf, wantsRows),
+      ...tailRecordOf(records[position] as TailedFrame, textOf, wantsRows),
       eventTimeMs: timesMs[i] as number,
       ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
       ...(wantsRows && {
@@ -190,9 +186,9 @@ function selectorOf({ query, wantsRows }: TailRequest, service: RecordService): 
   };
 }
 
-function tailRecordOf(tailed: TailedFrame, cursorOf: CursorOf, omitsValue = false): TailRecord {
+function tailRecordOf(tailed: TailedFrame, textOf: TextOf, omitsValue = false): TailRecord {
   const record = omitsValue ? withoutValue(tailed.frame) : recordJson(tailed.frame);
-  return { ...record, uid: uidOf(tailed.frame, record.version), cursor: cursorOf(tailed) };
+  return { ...record, uid: uidOf(tailed.frame, record.version), cursor: textOf(tailed.cursor) };
 }
 
 function withoutValue(frame: Uint8Array): RecordJson {

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
-import { chunksOf } from '@mendlog/core';
+import { chunksOf, forEachConcurrently } from '@mendlog/core';
 import { checkoutsWith, importMendlog } from '../cluster/checkout.ts';
 import { processSeconds } from '../cluster/process-usage.ts';
 import { CHECKOUT, COUNT, flag, optional, PATTERN, SECONDS } from '../harness/flags.ts';
@@ -141,11 +141,9 @@ async function fill({ client, partitions }: Site): Promise<string[]> {
 
 /** Appends three records to each of some new partitions, one after another, and to 64 partitions at a time. */
 async function write({ client, partitions }: Site, name: string): Promise<void> {
-  const numbers = Array.from({ length: partitions }).keys();
-  const writer = async (): Promise<void> => {
-    for (const i of numbers) for (let n = 0; n < 3; n++) await client.partition(`${name}.${i}`).append(VALUE);
-  };
-  await Promise.all(Array.from({ length: 64 }, writer));
+  await forEachConcurrently([...Array(partitions).keys()], 64, async (i) => {
+    for (let n = 0; n < 3; n++) await client.partition(`${name}.${i}`).append(VALUE);
+  });
 }
 
 /** Starts a consumer of the pattern, and resolves once it has caught up. */

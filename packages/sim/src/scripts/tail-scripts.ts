@@ -134,10 +134,7 @@ export const TAIL_SCRIPTS: Scripts = {
     s.refuse('bc', 'peer.states');
     const client = s.client('b');
     const reader = s.cluster.connect('consumer', { consistency: 'ONE' });
-    const tail = reader
-      .partition(PARTITION, { codec: textCodec })
-      .tail({ from: 'start' })
-      [Symbol.asyncIterator]();
+    const tail = reader.partition(PARTITION, { codec: textCodec }).tail({ from: 'start' });
     for (const stops of ['a', '']) {
       const { value } = await client.append();
       s.expect('I14', (await tail.next()).value?.value === value, 'a tail repeats a record');
@@ -148,11 +145,7 @@ export const TAIL_SCRIPTS: Scripts = {
   async 'a tail delivers a record that is written before it is first read'(world) {
     const s = await ScriptedCluster.start(world);
     const client = s.client();
-    const tail = s
-      .connect('consumer')
-      .partition(PARTITION, { codec: textCodec })
-      .tail()
-      [Symbol.asyncIterator]();
+    const tail = s.connect('consumer').partition(PARTITION, { codec: textCodec }).tail();
     await s.sleep(100);
     const { value } = await client.append();
     await s.sleep(500);

@@ -5,12 +5,12 @@
  * throughout a listing appears in it exactly once. I44: the records come in order.
  */
 
-import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
-import { formatVersion, toMendlogError } from '@mendlog/core';
+import { type ConsumeHandler, textCodec } from '@mendlog/client';
+import { formatVersion } from '@mendlog/core';
 import { Deliveries } from '../invariants/deliveries.ts';
 import { compareClaims } from '../invariants/record-ledger.ts';
 import { losesData } from '../scenario.ts';
+import { ConsumerProcesses } from './consumer-processes.ts';
 import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 const PARTITION = 'held-1';
@@ -20,15 +20,10 @@ const KEYS = ['a', 'b', 'c', 'd'];
 /** Keys of LISTED that are only ever deleted, at ONE. They lie before, between and after the others. */
 const DELETED_KEYS = ['0', '1', 'a0', 'a1', 'a2', 'c0', 'e', 'f'];
 
-interface Process {
-  readonly client: Client;
-  readonly stop: AbortController;
-}
-
 export class ConsumersWorkload extends ClientWorkload {
   readonly #handled = new Set<string>();
   readonly #deliveries: Deliveries;
-  readonly #processes = new Map<number, Process>();
+  readonly #processes = new ConsumerProcesses(this.world, 'I21', PARTITION);
   /** The keys of LISTED whose put was acknowledged. */
   readonly #existing = new Set<string>();
   /** When the partition was configured to wait for the consumer. Tombstones from before then may have been purged. */
@@ -63,7 +58,7 @@ export class ConsumersWorkload extends ClientWorkload {
   }
 
   override async close(): Promise<void> {
-    for (const { stop } of this.#processes.values()) stop.abort();
+    void this.#processes.stopAll();
     await super.close();
   }
 
@@ -89,14 +84,8 @@ export class ConsumersWorkload extends ClientWorkload {
 
   #restart(number: number): void {
     const { cluster, world } = this;
-    const before = this.#processes.get(number);
-    // A client that is disconnected first can neither commit nor release, like a process that has crashed.
     const isCrash = this.random.chance(0.3);
-    if (isCrash && before !== undefined) poolOf(before.client).close();
-    before?.stop.abort();
-    const client = before === undefined || isCrash ? cluster.connect(`consumer${number}`) : before.client;
-    const stop = new AbortController();
-    this.#processes.set(number, { client, stop });
+    const client = this.#processes.stop(number, isCrash) ?? cluster.connect(`consumer${number}`);
     const handle: ConsumeHandler<{ readonly version: string }> = async (records, { signal }) => {
       for (const { version } of records) this.#deliveries.add(PARTITION, version);
       await world.scheduler.sleep(this.random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
@@ -105,20 +94,13 @@ export class ConsumersWorkload extends ClientWorkload {
       world.count('batch consumed');
       world.trace.note('consumer', `${number} handles ${PARTITION} ${records.map(({ version }) => version)}`);
     };
-    const options = {
-      batchRecordsMax: this.random.of([3, 20, 1000]),
-      signal: stop.signal,
-      onError() {},
-      onGap() {},
-      onLost() {},
-    };
-    (this.#isPattern
-      ? client.consume('held-*', NAME, handle, { ...options, codec: textCodec })
-      : client.partition(PARTITION, { codec: textCodec }).consume(NAME, handle, options)
-    ).catch((thrown: unknown) => {
-      if (!stop.signal.aborted)
-        world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
-    });
+    const batchRecordsMax = this.random.of([3, 20, 1000]);
+    const partition = client.partition(PARTITION, { codec: textCodec });
+    this.#processes.start(number, client, (options) =>
+      this.#isPattern
+        ? client.consume('held-*', NAME, handle, { ...options, batchRecordsMax, codec: textCodec })
+        : partition.consume(NAME, handle, { ...options, batchRecordsMax }),
+    );
   }
 
   /**

@@ -9,12 +9,12 @@
  * records come in order.
  */
 
-import type { Client, ConsumePatternOptions } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
-import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
+import type { ConsumedRecord, ConsumeHandler, ConsumePatternOptions } from '@mendlog/client';
+import { encodeFrame, ORIGIN_LOWEST, packItems } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
 import { Deliveries } from '../invariants/deliveries.ts';
+import { ConsumerProcesses } from './consumer-processes.ts';
 import { ClientWorkload, type WorkloadContext } from './workload.ts';
 
 const WORKERS = [1, 2, 3];
@@ -25,14 +25,8 @@ const FINDING_MS = 2000;
 const BACKLOG = 40;
 const ATTEMPTS_MAX = 3;
 
-interface Worker {
-  readonly client: Client;
-  readonly stop: AbortController;
-  readonly ended: Promise<void>;
-}
-
 export class GroupsWorkload extends ClientWorkload {
-  readonly #workers = new Map<number, Worker>();
+  readonly #workers = new ConsumerProcesses(this.world, 'I29');
   /** The acknowledged records, as `PARTITION/VERSION`. */
   #acknowledged: string[] = [];
   readonly #handled: string[] = [];
@@ -51,10 +45,7 @@ export class GroupsWorkload extends ClientWorkload {
     const random = this.random;
     if (random.chance(0.05)) {
       const number = random.of(WORKERS);
-      const before = this.#workers.get(number);
-      // A client that is disconnected first can neither commit nor release, like a process that has crashed.
-      if (random.chance(0.3) && before !== undefined) poolOf(before.client).close();
-      before?.stop.abort();
+      this.#workers.stop(number, random.chance(0.3));
       this.#start(number);
     }
     if (random.chance(0.05)) await this.#drop(`group.tenant${random.below(TENANTS)}`);
@@ -76,7 +67,7 @@ export class GroupsWorkload extends ClientWorkload {
   }
 
   async epilogue(): Promise<void> {
-    await this.#stopAll();
+    await this.#workers.stopAll();
     await this.#checkAttempts();
     await this.#checkSlots();
     await this.#checkLateRecords();
@@ -87,7 +78,7 @@ export class GroupsWorkload extends ClientWorkload {
   }
 
   override async close(): Promise<void> {
-    await this.#stopAll();
+    await this.#workers.stopAll();
     await super.close();
   }
 
@@ -108,7 +99,7 @@ export class GroupsWorkload extends ClientWorkload {
       deadLetter: 'dead',
       onCaughtUp,
     });
-    await world.eventually('I29', () => (isDone ? undefined : 'failing records are not set aside'));
+    await this.#until('failing records are not set aside', () => isDone);
   }
 
   /**
@@ -116,20 +107,15 @@ export class GroupsWorkload extends ClientWorkload {
    * partition.
    */
   async #checkSlots(): Promise<void> {
-    const { world } = this;
     let busy = 0;
     await this.#fill('slow', 2);
     const work = async (): Promise<void> => {
       busy++;
-      await world.eventually(
-        'I29',
-        () => (busy >= 2 ? undefined : 'a slot is unused while a partition waits'),
-        10_000,
-      );
+      await this.#until('a slot is unused while a partition waits', () => busy >= 2, 10_000);
     };
     await using _first = this.#oneSlot('slow', work);
     await using _second = this.#oneSlot('slow', work);
-    await world.eventually('I29', () => (busy >= 2 ? undefined : 'a partition gets no turn'));
+    await this.#until('a partition gets no turn', () => busy >= 2);
   }
 
   /**
@@ -140,7 +126,7 @@ export class GroupsWorkload extends ClientWorkload {
     const { world, machines } = this.cluster;
     let handled = 0;
     const until = (count: number, timeoutMs?: number): Promise<unknown> =>
-      world.eventually('I29', () => (handled >= count ? undefined : 'a late record is not found'), timeoutMs);
+      this.#until('a late record is not found', () => handled >= count, timeoutMs);
     const plant = async (counter: number): Promise<void> => {
       const frame = encodeFrame({
         version: { counter, origin: ORIGIN_LOWEST },
@@ -173,16 +159,14 @@ export class GroupsWorkload extends ClientWorkload {
     const options = { onCaughtUp: () => (hasRun = true), onGap: () => (hasGap = true) };
     {
       await using _worker = this.#oneSlot('brief', () => {}, options);
-      await world.eventually('I29', () =>
-        hasRun ? undefined : 'a worker without partitions does not catch up',
-      );
+      await this.#until('a worker without partitions does not catch up', () => hasRun);
     }
     await world.scheduler.sleep(1000);
     const partition = this.client.partition('brief.0');
     await partition.trim((await partition.append(0)).id);
     await world.scheduler.sleep(500);
     await using _worker = this.#oneSlot('brief', () => {}, options);
-    await world.eventually('I29', () => (hasGap ? undefined : 'a trim is not reported'), FINDING_MS);
+    await this.#until('a trim is not reported', () => hasGap, FINDING_MS);
   }
 
   /** Checks that a lease gets at most one owner although every node acts as the consumers' coordinator at once. */
@@ -255,10 +239,8 @@ export class GroupsWorkload extends ClientWorkload {
     const handled = (): string[] => this.#handled.filter((record) => record.startsWith('group.backlog'));
     await Promise.all(Array.from({ length: BACKLOG }, () => this.#append('group.backlog')));
     this.#start(1);
-    await world.eventually('I29', () =>
-      handled().length > 0 ? undefined : 'a new partition is not consumed',
-    );
-    await this.#stopAll();
+    await this.#until('a new partition is not consumed', () => handled().length > 0);
+    await this.#workers.stopAll();
     await this.random.of(machines).shutDown();
     this.#start(2);
     await this.read();
@@ -267,9 +249,9 @@ export class GroupsWorkload extends ClientWorkload {
     world.count('deploy');
   }
 
-  async #stopAll(): Promise<void> {
-    for (const { stop } of this.#workers.values()) stop.abort();
-    await Promise.all([...this.#workers.values()].map(({ ended }) => ended));
+  /** Waits for a condition. `problem` describes the violation if it does not come. */
+  #until(problem: string, isMet: () => boolean, timeoutMs?: number): Promise<boolean> {
+    return this.world.eventually('I29', () => (isMet() ? undefined : problem), timeoutMs);
   }
 
   async #append(name: string): Promise<void> {
@@ -281,38 +263,23 @@ export class GroupsWorkload extends ClientWorkload {
 
   #start(number: number): void {
     const { cluster, world } = this;
-    const [client, stop] = [cluster.connect(`consumer${number}`), new AbortController()];
+    const client = cluster.connect(`consumer${number}`);
     let running = 0;
-    const ended = client
-      .consume(
-        'group.*',
-        'deliver',
-        async (records, { partition, markHandled }) => {
-          for (const { version } of records) this.#deliveries.add(partition, version);
-          if (++running > CONCURRENCY) world.violated('I29', `worker ${number} runs ${running} handlers`);
-          await world.scheduler.sleep(this.random.of([5, 50, 200]));
-          running--;
-          for (const record of records) {
-            if (partition.includes('failing') || this.random.chance(0.05))
-              throw new Error('the handler fails');
-            this.#handled.push(`${partition}/${record.version}`);
-            markHandled(record);
-            world.count('record consumed');
-          }
-        },
-        {
-          concurrency: CONCURRENCY,
-          batchRecordsMax: 3,
-          signal: stop.signal,
-          onError() {},
-          onGap: this.#deliveries.onGap,
-          onLost() {},
-        },
-      )
-      .catch((thrown: unknown) => {
-        if (!stop.signal.aborted) world.violated('I29', `a worker ends: ${toMendlogError(thrown).message}`);
-      })
-      .finally(() => client.close());
-    this.#workers.set(number, { client, stop, ended });
+    const handle: ConsumeHandler<ConsumedRecord<unknown>> = async (records, { partition, markHandled }) => {
+      for (const { version } of records) this.#deliveries.add(partition, version);
+      if (++running > CONCURRENCY) world.violated('I29', `worker ${number} runs ${running} handlers`);
+      await world.scheduler.sleep(this.random.of([5, 50, 200]));
+      running--;
+      for (const record of records) {
+        if (partition.includes('failing') || this.random.chance(0.05)) throw new Error('the handler fails');
+        this.#handled.push(`${partition}/${record.version}`);
+        markHandled(record);
+        world.count('record consumed');
+      }
+    };
+    const own = { concurrency: CONCURRENCY, batchRecordsMax: 3, onGap: this.#deliveries.onGap };
+    this.#workers.start(number, client, (options) =>
+      client.consume('group.*', 'deliver', handle, { ...options, ...own }).finally(client.close),
+    );
   }
 }

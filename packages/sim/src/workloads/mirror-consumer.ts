@@ -3,9 +3,8 @@
  * record or are told of its removal (I21), in order (I44).
  */
 import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
-import { toMendlogError } from '@mendlog/core';
 import { Deliveries } from '../invariants/deliveries.ts';
+import { ConsumerProcesses } from './consumer-processes.ts';
 import { patternsOf, readerClients } from './reader-client.ts';
 import type { ReaderWorkload, WorkloadContext } from './workload.ts';
 
@@ -16,45 +15,33 @@ export function mirrorWorkload(context: WorkloadContext, partition?: string): Re
   const random = world.randomOf(reader);
   const deliveries = new Deliveries(reader, context);
   const { onBegin, onGap, onLost } = deliveries;
-  const workers = new Map<number, { readonly client: Client; readonly stop: AbortController }>();
+  const workers = new ConsumerProcesses(world, 'I21');
   let connect: (() => Client) | undefined;
+
+  const handle: ConsumeHandler<{ readonly version: string }> = (records, batch) => {
+    onBegin();
+    for (const { version } of records) deliveries.add(batch.partition, version);
+    return world.scheduler.sleep(random.of([0, 5, 5, 100]));
+  };
 
   async function restart(number: number): Promise<void> {
     connect ??= await readerClients(context, 'consumer1');
     if (connect === undefined) return;
-    const before = workers.get(number);
-    // A client that is disconnected first can neither commit nor release, like a process that has crashed.
-    if (before !== undefined && random.chance(0.3)) poolOf(before.client).close();
-    before?.stop.abort();
-    const [client, stop] = [connect(), new AbortController()];
-    workers.set(number, { client, stop });
-    const options = {
-      batchRecordsMax: random.of([3, 1000]),
-      signal: stop.signal,
-      onCaughtUp: onBegin,
-      onGap,
-      onLost,
-      onError(): void {},
-    };
-    const handle: ConsumeHandler<{ readonly version: string }> = (records, batch) => {
-      onBegin();
-      for (const { version } of records) deliveries.add(batch.partition, version);
-      return world.scheduler.sleep(random.of([0, 5, 5, 100]));
-    };
-    const consuming =
-      partition === undefined
-        ? client.consume(patternsOf(partitions), 'mirror', handle, {
-            ...options,
-            codec: textCodec,
-            concurrency: random.between(1, 3),
-            onActive: onBegin,
-          })
-        : client.partition(partition, { codec: textCodec }).consume('copy', handle, options);
-    void consuming
-      .catch((thrown: unknown) => {
-        if (!stop.signal.aborted) world.violated('I21', `a worker ends: ${toMendlogError(thrown).message}`);
-      })
-      .finally(() => client.close());
+    workers.stop(number, workers.started.has(number) && random.chance(0.3));
+    const client = connect();
+    workers.start(number, client, (given) => {
+      const options = { ...given, batchRecordsMax: random.of([3, 1000]), onCaughtUp: onBegin, onGap, onLost };
+      const consuming =
+        partition === undefined
+          ? client.consume(patternsOf(partitions), 'mirror', handle, {
+              ...options,
+              codec: textCodec,
+              concurrency: random.between(1, 3),
+              onActive: onBegin,
+            })
+          : client.partition(partition, { codec: textCodec }).consume('copy', handle, options);
+      return consuming.finally(client.close);
+    });
   }
 
   async function check(invariant: string, timeoutMs?: number): Promise<boolean> {
@@ -70,13 +57,11 @@ export function mirrorWorkload(context: WorkloadContext, partition?: string): Re
       await world.scheduler.sleep(random.below(2500));
     },
     async read() {
-      if (workers.size === 0) await restart(1);
-      if (workers.size === 0) return false;
+      if (workers.started.size === 0) await restart(1);
+      if (workers.started.size === 0) return false;
       await check('I21');
       return true;
     },
-    async close() {
-      for (const { stop } of workers.values()) stop.abort();
-    },
+    close: async () => void workers.stopAll(),
   };
 }

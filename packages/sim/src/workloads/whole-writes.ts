@@ -2,10 +2,10 @@
  * A consumer of a serial partition, which stops and crashes at random. I38: a batch has all retained records of a write
  * or none, and records come in counter order. I21: every record that remains is handled.
  */
-import { type Client, type ConsumedRecord, textCodec } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
-import { formatVersion, toMendlogError } from '@mendlog/core';
+import { type ConsumedRecord, textCodec } from '@mendlog/client';
+import { formatVersion } from '@mendlog/core';
 import { kindOfPartition } from '../scenario.ts';
+import { ConsumerProcesses } from './consumer-processes.ts';
 import type { Workload, WorkloadContext } from './workload.ts';
 
 export function wholeWritesWorkload(
@@ -17,8 +17,8 @@ export function wholeWritesWorkload(
   const handled = new Set<string>();
   /** The versions of each batch, and those that were retained when it was delivered. */
   const batches: { readonly own: string[]; readonly retained: string[] }[] = [];
-  let [stop, highest] = [new AbortController(), 0];
-  let client: Client | undefined;
+  const processes = new ConsumerProcesses(world, 'I21', partition);
+  let highest = 0;
   const retained = (): string[] =>
     monitors.ledger
       .live(partition, cluster.removedTo(partition))
@@ -41,24 +41,12 @@ export function wholeWritesWorkload(
 
   return {
     async step() {
-      if (client !== undefined && random.chance(0.2)) poolOf(client).close();
-      stop.abort();
-      void client?.close();
-      [stop, client] = [new AbortController(), cluster.connect('consumer')];
-      const { signal } = stop;
-      const options = {
-        batchRecordsMax: random.of([1, 3, 1000]),
-        signal,
-        onError() {},
-        onGap() {},
-        onLost() {},
-      };
-      client
-        .partition(partition, { codec: textCodec })
-        .consume('totals', handle, options)
-        .catch(
-          (thrown) => signal.aborted || world.violated('I21', toMendlogError(thrown).message, partition),
-        );
+      void processes.stop(1, processes.started.has(1) && random.chance(0.2))?.close();
+      const [client, batchRecordsMax] = [cluster.connect('consumer'), random.of([1, 3, 1000])];
+      const source = client.partition(partition, { codec: textCodec });
+      processes.start(1, client, (options) =>
+        source.consume('totals', handle, { ...options, batchRecordsMax }),
+      );
       await world.scheduler.sleep(random.below(3000));
     },
     async read() {
@@ -79,8 +67,7 @@ export function wholeWritesWorkload(
       return true;
     },
     async close() {
-      stop.abort();
-      await client?.close();
+      await processes.stop(1, false)?.close();
     },
   };
 }

@@ -5,12 +5,13 @@
  */
 import type { SubscribeOptions } from './calls.ts';
 import { CreditWindow } from './flow-control.ts';
+import { Waiters } from './timed-waits.ts';
 
 export interface ItemsOptions {
   /** The size of the flow-control window. The default and maximum is LIMITS.subscriptionBytesMax. */
   readonly windowBytes?: number | undefined;
   /** Aborts the wait for an item. The iterator then throws the signal's reason. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -25,19 +26,16 @@ export async function* itemsOf<Item>(
   const window = new CreditWindow(windowBytes);
   let waiting: { readonly item: Item; readonly bytes: number }[] = [];
   let end: { readonly error?: unknown } | undefined;
-  let wake = () => {};
+  const news = new Waiters();
   const endWith = (how: { readonly error?: unknown }) => {
-    end ??= how;
-    wake();
+    if (!signal?.aborted) end ??= how;
+    news.check();
   };
-  const abort = () => endWith({ error: signal?.reason });
-  signal?.addEventListener('abort', abort);
-  if (signal?.aborted) abort();
   const subscription = subscribe({
     window,
     onData: (item) => {
       waiting.push({ item, bytes: window.arrivingBytes });
-      wake();
+      news.check();
     },
     onError: (error) => endWith({ error }),
     onComplete: () => endWith({}),
@@ -53,12 +51,10 @@ export async function* itemsOf<Item>(
       if (waiting.length > 0) continue;
       if (end !== undefined && 'error' in end) throw end.error;
       if (end !== undefined) return;
-      await new Promise<void>((resolve) => {
-        wake = resolve;
-      });
+      signal?.throwIfAborted();
+      await news.next(signal);
     }
   } finally {
-    signal?.removeEventListener('abort', abort);
     subscription.unsubscribe();
   }
 }

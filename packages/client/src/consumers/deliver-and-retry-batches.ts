@@ -84,21 +84,17 @@ interface Failures {
 export class BatchDelivery<Item extends { readonly version: string }> {
   /** Called after each handler call and its follow-up, when the lease can be released without repeating work. */
   onIdle = (): void => {};
+  /** When the current step (a handler call and its follow-up) began or last marked a record. Undefined between steps. */
+  busySinceMs: number | undefined;
   readonly #parts: DeliveryParts<Item>;
   readonly #settings: ConsumeSettings;
   #failures: Failures | undefined;
   /** Whether the last call of the handler had a single record, and failed. */
   #hasFailedAlone = false;
-  #busySinceMs: number | undefined;
 
   constructor(parts: DeliveryParts<Item>, settings: ConsumeSettings) {
     this.#parts = parts;
     this.#settings = settings;
-  }
-
-  /** When the current step (a handler call and its follow-up) began or last marked a record. Undefined between steps. */
-  get busySinceMs(): number | undefined {
-    return this.#busySinceMs;
   }
 
   /** Whether there are failed attempts to remember. */
@@ -185,9 +181,9 @@ export class BatchDelivery<Item extends { readonly version: string }> {
 
   async #step({ signal }: PendingBatch, work: () => Promise<void>): Promise<void> {
     signal.throwIfAborted();
-    this.#busySinceMs = this.#parts.pool.runtime.now();
+    this.busySinceMs = this.#parts.pool.runtime.now();
     await work().finally(() => {
-      this.#busySinceMs = undefined;
+      this.busySinceMs = undefined;
     });
     this.onIdle();
   }
@@ -258,7 +254,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
         .filter((at) => !marked.has(at));
       if (fresh.length === 0 || isOver || attempt.signal.aborted) return;
       for (const at of fresh) marked.add(at);
-      this.#busySinceMs = pool.runtime.now();
+      this.busySinceMs = pool.runtime.now();
       attempt.progressed();
       if (!marked.has(done)) return;
       while (marked.has(done)) done++;
@@ -290,9 +286,9 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   /** Offers to release the lease in the middle of a batch, so that slow records do not hold up other partitions. */
   #betweenRecords(): void {
     const { busySinceMs } = this;
-    this.#busySinceMs = undefined;
+    this.busySinceMs = undefined;
     this.onIdle();
-    this.#busySinceMs = busySinceMs;
+    this.busySinceMs = busySinceMs;
   }
 
   #isOverwritten(frame: Uint8Array, signal: AbortSignal): Promise<boolean> {

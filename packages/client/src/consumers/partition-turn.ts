@@ -43,6 +43,8 @@ const MARKS_MS = 900;
 const HUNG_MS = 60_000;
 
 export class PartitionTurn extends HeldLease {
+  /** Whether the dispatcher may take the worker to hold the partition. */
+  isHeld = true;
   readonly #host: TurnHost;
   readonly #settings: ConsumeSettings;
   readonly #delivery: Delivery;
@@ -50,7 +52,6 @@ export class PartitionTurn extends HeldLease {
   readonly #beganMs: number;
   #stage: keyof typeof TURN_MS = 'starting';
   #committedMs: number;
-  #isReleased = false;
   #isFinishing = false;
   #isLost = false;
   #reportedBusySinceMs: number | undefined;
@@ -68,11 +69,6 @@ export class PartitionTurn extends HeldLease {
       if (this.#stage === 'starting') this.#stage = 'working';
       host.review();
     };
-  }
-
-  /** Whether the dispatcher may take the worker to hold the partition. */
-  get isHeld(): boolean {
-    return !this.#isReleased;
   }
 
   /** Whether the turn has had its share, and can end without repeating work. */
@@ -106,7 +102,7 @@ export class PartitionTurn extends HeldLease {
     using ended = this.#ended;
     const onCaughtUp = (): void => {
       this.#stage = 'caught up';
-      if (this.#isReleased) this.end();
+      if (!this.isHeld) this.end();
       else this.#host.review();
     };
     const settings = { ...this.#settings, signal: ended.signal, onCaughtUp };
@@ -134,7 +130,7 @@ export class PartitionTurn extends HeldLease {
     progress: Progress | undefined,
     releases: boolean,
   ): Promise<boolean> {
-    if (this.#isReleased) return false;
+    if (!this.isHeld) return false;
     const { partition, batchWaitMs } = this.#settings;
     const nowMs = this.pool.runtime.now();
     // With `batchWaitMs`, a turn that has caught up goes on collecting records until its slot is needed.
@@ -146,8 +142,8 @@ export class PartitionTurn extends HeldLease {
       this.#isFinishing = true;
       this.#host.finished(nowMs - this.#beganMs);
     }
-    const isHeld = await this.#host.commit({ partition, generation, turn, ...progress, restMs });
-    this.#isReleased = isLast;
-    return isHeld && !this.#isLost;
+    const wasHeld = await this.#host.commit({ partition, generation, turn, ...progress, restMs });
+    this.isHeld = !isLast;
+    return wasHeld && !this.#isLost;
   }
 }

@@ -105,8 +105,8 @@ export class ChangeFeed {
       const chunks = [...chunksOf([...changed], LIMITS.rangesMax)];
       changed.clear();
       const completeMs = clocks.stampMs();
-      for (const names of chunks.slice(0, -1)) yield { changes: this.#changesOf(names) };
-      yield { changes: this.#changesOf(chunks.at(-1) ?? []), completeMs };
+      for (const names of chunks.slice(0, -1)) yield { changes: names.map(this.#changeOf) };
+      yield { changes: chunks.at(-1)?.map(this.#changeOf) ?? [], completeMs };
       await runtime.pause(everyMs, signal);
       if (changed.size === 0) await arrivals.next(signal);
     }
@@ -115,17 +115,15 @@ export class ChangeFeed {
   #changeSince(partition: string, fromMs = 0): Change[] {
     const { store } = this.#parts;
     if (fromMs > 0 && trimmedMs(store, partition) >= fromMs)
-      return this.#changesOf([partition]).map((change) => ({ ...change, hasTrimmedSince: true }));
+      return [{ ...this.#changeOf(partition), hasTrimmedSince: true }];
     const time = { fromMs, toMs: Number.MAX_SAFE_INTEGER };
     const isListed =
       fromMs === 0 || store.timeRanges(partition, time, { from: 0, limit: 1 }).ranges.length > 0;
-    return this.#changesOf(isListed ? [partition] : []);
+    return isListed ? [this.#changeOf(partition)] : [];
   }
 
-  #changesOf(partitions: readonly string[]): Change[] {
-    return partitions.map((partition) => {
-      const own = stateOf(this.#parts.store, partition);
-      return { partition, head: own.head, trimmedTo: own.trimmedTo, state: stateText(own) };
-    });
-  }
+  readonly #changeOf = (partition: string): Change => {
+    const own = stateOf(this.#parts.store, partition);
+    return { partition, head: own.head, trimmedTo: own.trimmedTo, state: stateText(own) };
+  };
 }

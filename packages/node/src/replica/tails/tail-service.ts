@@ -77,7 +77,7 @@ export class TailService implements Tails {
     const open = (node: string, ended: AbortSignal | undefined): AsyncIterable<ChangesPage> => {
       if (own !== undefined && node === peers.self) return own.feed.changes(request, ended);
       const { changes } = peers.connectionTo(node).call.batches;
-      return itemsOf((how) => changes.subscribe({ ...request, here: true }, how), ended && { signal: ended });
+      return itemsOf((how) => changes.subscribe({ ...request, here: true }, how), { signal: ended });
     };
     if (request.here && own) return open(peers.self, signal);
     // A tail begins at its first complete page. A consumer, which has no start time, uses every page.
@@ -128,10 +128,7 @@ export class TailService implements Tails {
     const { follow } = peers.connectionTo(node).call.batches;
     // A gateway does not know the partition's own replication factor, so it lets the node choose.
     const input = own === undefined ? { ...request, here: undefined } : request;
-    return itemsOf((how) => follow.subscribe(input, how), {
-      windowBytes: FORWARDED_BYTES,
-      ...(signal && { signal }),
-    });
+    return itemsOf((how) => follow.subscribe(input, how), { windowBytes: FORWARDED_BYTES, signal });
   }
 
   /** The nodes that may serve a reader, best first. */

@@ -3,6 +3,8 @@ import { joined, type Operator, type Query } from './query.ts';
 
 /** Matches an ISO time that may end after any part, such as `2026-12`, with an optional zone. */
 const PERIOD = /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::(\d\d)(?::(\d\d))?)?)?)?)?(Z|[+-]\d\d:\d\d)?$/i;
+/** Matches a time without a zone that has a fraction of a second. */
+const FRACTION = /^(.{13}:\d\d:\d\d)(\.\d+)$/;
 
 interface Period {
   readonly fromMs: number;
@@ -21,53 +23,35 @@ export function withPeriods(query: Query, toInstants?: ToInstants): Query {
   if (query.kind === 'and' || query.kind === 'or')
     return { ...query, operands: query.operands.map((one) => withPeriods(one, toInstants)) };
   if (query.kind !== 'compare' && (query.kind !== 'text' || query.isOpenStart)) return query;
-  if (toInstants && query.kind === 'compare') {
-    const [, time = '', fraction = ''] = /^([^:]+(?::\d\d){1,2})(\.\d+)?$/.exec(query.value) ?? [];
-    const timeMs = periodOf(time, toInstants)?.fromMs;
-    if (timeMs !== undefined)
-      return { ...query, value: new Date(timeMs).toISOString().replace('.000', fraction) };
-  }
-  const text = query.kind === 'text' ? query.text : query.value;
-  const period = periodOf(text, toInstants) ?? (toInstants && fractionOf(text, toInstants));
+  const [text, operator] = query.kind === 'text' ? [query.text, '='] : [query.value, query.operator];
+  const [, time = text, fraction = ''] = (toInstants && FRACTION.exec(text)) ?? [];
+  const period = periodOf(time, toInstants);
   if (period === undefined) return query;
-  // The matcher reads no time that ends with its hour.
-  if (query.kind === 'compare' && period.hasClock)
-    return /^.{13}(?:[Z+-]|$)/i.test(query.value)
-      ? { ...query, value: new Date(period.fromMs).toISOString() }
-      : query;
-  const bound = (operator: Operator, ms: number): Query => ({
-    kind: 'compare',
-    field: '_time',
-    operator,
-    value: new Date(ms).toISOString(),
-  });
-  switch (query.kind === 'text' ? '=' : query.operator) {
-    case '<':
-      return bound('<', period.fromMs);
-    case '<=':
-      return bound('<', period.endMs);
-    case '>':
-      return bound('>=', period.endMs);
-    case '>=':
-      return bound('>=', period.fromMs);
-    case '=':
-      return joined(
-        'or',
-        period.startsMs.map((ms) => ({
-          kind: 'and',
-          operands: [bound('>=', ms), bound('<', ms + period.endMs - period.fromMs)],
-        })),
-      );
+  const { fromMs, endMs } = period;
+  const startsMs = operator === '=' ? period.startsMs : [fromMs];
+  if (query.kind === 'compare' && period.hasClock) {
+    const isLocal = toInstants !== undefined && !/(?:Z|[+-]\d\d:\d\d)$/i.test(text);
+    // The matcher reads no time that ends with its hour.
+    if (!isLocal && !/^.{13}(?:[Z+-]|$)/i.test(text)) return query;
+    const at = (ms: number): Query => ({
+      ...query,
+      value: new Date(ms).toISOString().replace('.000', fraction),
+    });
+    return joined('or', startsMs.map(at));
   }
+  if (operator === '<' || operator === '>=') return timeBound(operator, fromMs);
+  if (operator !== '=') return timeBound(operator === '>' ? '>=' : '<', endMs);
+  // A fraction such as .12 narrows its second to 10 ms.
+  const lengthMs = fraction ? 10 ** (4 - fraction.length) : endMs - fromMs;
+  if (fraction && lengthMs < 1) return query;
+  const bounds = startsMs
+    .map((ms) => ms + Math.round(1000 * Number(fraction)))
+    .map((ms) => joined('and', [timeBound('>=', ms), timeBound('<', ms + lengthMs)]));
+  return joined('or', bounds);
 }
 
-/** The part of a second that a time such as `2026-12-22 23:35:00.12` stands for. */
-function fractionOf(text: string, toInstants: ToInstants): Period | undefined {
-  const [, time = '', digits = ''] = /^(.{19})\.(\d{1,3})$/.exec(text) ?? [];
-  const startsMs = periodOf(time, toInstants)?.startsMs.map((ms) => ms + Number(digits.padEnd(3, '0'))) ?? [];
-  const [fromMs] = startsMs;
-  if (fromMs === undefined) return undefined;
-  return { fromMs, endMs: fromMs + 10 ** (3 - digits.length), hasClock: true, startsMs };
+export function timeBound(operator: Operator, ms: number): Query {
+  return { kind: 'compare', field: '_time', operator, value: new Date(ms).toISOString() };
 }
 
 function periodOf(text: string, toInstants: ToInstants = (ms) => [ms]): Period | undefined {

@@ -1,7 +1,8 @@
 /** The parts of a query that depend on when it runs and on its time range: `_time:5m` and `rate()`. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { mapTerms, type Query, type Term } from '../filters/query.ts';
+import { mapTerms, type Operator, type Query, type Term } from '../filters/query.ts';
+import { timeBound } from '../filters/time-periods.ts';
 import { type MathStep, mapFilters, type Pipe, type Pipeline } from './pipe.ts';
 import { termsIn } from './pipeline-fields.ts';
 
@@ -16,14 +17,7 @@ export function withTimes(pipeline: Pipeline, nowMs: number): Pipeline {
 
 function termAt(query: Term, nowMs: number): Query {
   if (query.kind !== 'range' || query.of !== 'age') return query;
-  const bound = (operator: '>=' | '<', ageMs: number): Query => {
-    return {
-      kind: 'compare',
-      field: '_time',
-      operator,
-      value: new Date(Math.max(0, nowMs - ageMs)).toISOString(),
-    };
-  };
+  const bound = (operator: Operator, ageMs: number) => timeBound(operator, Math.max(0, nowMs - ageMs));
   // The upper bound is the start of the next millisecond, so that times with nanoseconds are included.
   return { kind: 'and', operands: [bound('>=', query.high), bound('<', query.low - 1)] };
 }

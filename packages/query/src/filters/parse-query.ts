@@ -123,7 +123,8 @@ class Parser {
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(STAR)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
     const form = parseRange(reader, field) ?? parseLogsqlFilter(reader, field);
-    if (form !== undefined && field === '_time') reader.onTimeTerm?.(form, start, reader.next());
+    if (form !== undefined && field === '_time')
+      reader.timeTerms.push({ term: form, start, end: reader.next() });
     if (form !== undefined) return form;
     const term = this.#term(field, start);
     return field === '_time' ? this.#timeTerm(term, start) : term;
@@ -140,7 +141,7 @@ class Parser {
     const reader = this.#reader;
     if (reader.peek(/offset\s+-?\d/iy))
       throw queryError(reader.next(), 'offset can only follow an age, as in _time:1h offset 1d');
-    reader.onTimeTerm?.(term, start, reader.next());
+    reader.timeTerms.push({ term, start, end: reader.next() });
     return withPeriods(term);
   }
 

@@ -36,22 +36,24 @@ const STRING_FIELD = new RegExp(`(?:${STRING.source}):`, 'sy');
 export interface ReaderOptions {
   /** Whether the text is in the dialect `logsql`. */
   readonly isLogsql?: boolean;
-  /** Receives each term on `_time` as it is written, with its place in the text. */
-  readonly onTimeTerm?: (term: Query, start: number, end: number) => void;
+  /** Leaves the names in LogsQL's pipes as they are written, except `_msg`. Such pipes can be examined, but not run. */
+  readonly keepsNames?: boolean;
 }
 
 export abstract class QueryReader {
   readonly text: string;
-  readonly onTimeTerm: ReaderOptions['onTimeTerm'];
+  /** Each term on `_time` as it is written, with its place in the text. */
+  readonly timeTerms: { readonly term: Query; readonly start: number; readonly end: number }[] = [];
+  readonly keepsNames: boolean;
   isLogsql: boolean;
   /** The fields that the pipes before the cursor have set. */
   made: readonly string[] = [];
   #at = 0;
 
-  constructor(text: string, { isLogsql = false, onTimeTerm }: ReaderOptions) {
+  constructor(text: string, { isLogsql = false, keepsNames = false }: ReaderOptions) {
     this.text = text;
     this.isLogsql = isLogsql;
-    this.onTimeTerm = onTimeTerm;
+    this.keepsNames = keepsNames;
   }
 
   /** Reads a filter and pipes that end in one field, and returns a query for that field's values. */

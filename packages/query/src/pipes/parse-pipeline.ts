@@ -2,6 +2,7 @@
 
 import { lruCache } from '@mendlog/core';
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
+import type { ReaderOptions } from '../filters/query-reader.ts';
 import { parseOptions, withOptions } from './logsql-options.ts';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.ts';
 import { parseMath } from './parse-math.ts';
@@ -15,7 +16,7 @@ import {
   type RenamePipe,
   type SortPipe,
 } from './pipe.ts';
-import { PipeReader, type PipeReaderOptions } from './pipe-reader.ts';
+import { PipeReader } from './pipe-reader.ts';
 import { addedFields, termsIn } from './pipeline-fields.ts';
 import { subqueryText } from './subqueries.ts';
 
@@ -62,7 +63,7 @@ const ALIASES = [
   ['rm', 'delete'],
 ] as const;
 
-interface Parsed {
+interface Parsed extends Pick<PipeReader, 'timeTerms'> {
   readonly pipeline: Pipeline;
   /** Where the filter and each pipe end in the text. */
   readonly ends: readonly number[];
@@ -75,12 +76,12 @@ const recent = lruCache<string, Parsed>(4 * QUERY_LIMITS.lengthMax);
 const ENTRY_LENGTH = 64;
 
 /** Parses a query into its filter and its pipes. Throws like parseQuery(). */
-export function parsePipeline(text: string, options?: PipeReaderOptions): Pipeline {
+export function parsePipeline(text: string, options?: ReaderOptions): Pipeline {
   return parseOnce(text, options).pipeline;
 }
 
 /** Parses a query that may have no pipes or subqueries, because it selects whole records. Throws like parseQuery(). */
-export function parseFilter(text: string, options?: PipeReaderOptions): Query {
+export function parseFilter(text: string, options?: ReaderOptions): Query {
   const { pipeline, ends, subqueries } = parseOnce(text, options);
   if (pipeline.pipes.length > 0) throw queryError(ends[0] ?? 0, 'expected a filter without pipes');
   if (subqueries[0] !== undefined) throw queryError(subqueries[0], 'expected a filter without a subquery');
@@ -88,12 +89,13 @@ export function parseFilter(text: string, options?: PipeReaderOptions): Query {
 }
 
 /** Splits a query into the text of its filter, followed by that of each pipe. Throws like parseQuery(). */
-export function splitPipeline(text: string, options?: PipeReaderOptions): string[] {
+export function splitPipeline(text: string, options?: ReaderOptions): string[] {
   const { ends } = parseOnce(text, options);
   return ends.map((end, i) => text.slice((ends[i - 1] ?? -1) + 1, end));
 }
 
-function parseOnce(text: string, options?: PipeReaderOptions): Parsed {
+/** Throws like parseQuery(). */
+export function parseOnce(text: string, options?: ReaderOptions): Parsed {
   if (options !== undefined) return parse(text, options);
   const parsed = recent.get(text) ?? parse(text);
   recent.set(text, parsed, { size: text.length + ENTRY_LENGTH });
@@ -117,7 +119,7 @@ class PipelineReader extends PipeReader {
       this.made = pipes.flatMap(addedFields);
     }
     this.made = outer;
-    return { pipeline: { filter, pipes }, ends, subqueries: this.#subqueries };
+    return { pipeline: { filter, pipes }, ends, subqueries: this.#subqueries, timeTerms: this.timeTerms };
   }
 
   subquery(): string {
@@ -128,7 +130,7 @@ class PipelineReader extends PipeReader {
   }
 }
 
-function parse(text: string, readerOptions: PipeReaderOptions = {}): Parsed {
+function parse(text: string, readerOptions: ReaderOptions = {}): Parsed {
   const { lengthMax, regexesMax, termsMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   const reader = new PipelineReader(text, readerOptions);

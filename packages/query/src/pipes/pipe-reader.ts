@@ -4,25 +4,14 @@ import { similarName } from '@mendlog/core';
 import { LOGSQL_NAMES } from '../filters/logsql-dialect.ts';
 import { parseQuery } from '../filters/parse-query.ts';
 import { ALL_RECORDS, QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
-import { QueryReader, type ReaderOptions } from '../filters/query-reader.ts';
+import { QueryReader } from '../filters/query-reader.ts';
 import { NO_LIMIT } from './pipe.ts';
 
 const WORD = /[^\s,():|"'`]+/y;
 
-export interface PipeReaderOptions extends ReaderOptions {
-  /** Leaves the names in LogsQL's pipes as they are written, except `_msg`. Such pipes can be examined, but not run. */
-  readonly keepsNames?: boolean;
-}
-
 export abstract class PipeReader extends QueryReader {
-  readonly #keepsNames: boolean;
   /** The text with which each subquery starts. */
   subqueryOptions = '';
-
-  constructor(text: string, options: PipeReaderOptions) {
-    super(text, options);
-    this.#keepsNames = options.keepsNames ?? false;
-  }
 
   isAtPipeEnd(): boolean {
     return this.peek(/[|)]|$/y) !== null;
@@ -64,7 +53,7 @@ export abstract class PipeReader extends QueryReader {
 
   /** The field that a name stands for in the reader's dialect. */
   fieldOf(name: string): string {
-    const isMapped = name === '_msg' || (this.isLogsql && !this.#keepsNames);
+    const isMapped = name === '_msg' || (this.isLogsql && !this.keepsNames);
     return (isMapped && LOGSQL_NAMES.get(name)) || name;
   }
 

@@ -1,6 +1,6 @@
 /** Time zones as tables of offsets, which the matcher can use without a zone database of its own. */
 
-import { lruCache, MendlogError, type TimeWindow } from '@mendlog/core';
+import { lruCache, MendlogError, type TimeWindow, UNITS_MS } from '@mendlog/core';
 
 export interface TimeZone {
   readonly name: string;
@@ -8,15 +8,13 @@ export interface TimeZone {
   readonly changes: readonly number[];
 }
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 /**
  * The interval at which a zone's offset is sampled, because not every runtime has Temporal. No offset has lasted
  * less: the shortest are an hour short of a week, as in Asia/Hebron.
  */
-const STEP_MS = 6 * DAY_MS;
+const STEP_MS = 6 * UNITS_MS.d;
 /** The end of the table of offsets: the year 2070. Later times keep the last offset. */
-const END_MS = 36_525 * DAY_MS;
+const END_MS = 36_525 * UNITS_MS.d;
 const FIXED = /^(?:[+-](?:0\d|1[01]):[0-5]\d|\+1[23]:[0-5]\d|\+14:00|-12:00)$/;
 /**
  * Matches a zone name such as `Europe/Berlin`. Abbreviations are rejected as ambiguous: to `Intl`, BST is Bangladesh.
@@ -40,8 +38,8 @@ export function instantsOf({ changes }: TimeZone, local: TimeWindow): TimeWindow
   const offsets: number[] = [];
   for (let i = 0; i < changes.length; i += 2) {
     const endMs = changes[i + 2] ?? Number.POSITIVE_INFINITY;
-    if (endMs >= local.fromMs - DAY_MS) offsets.push(changes[i + 1] as number);
-    if (endMs > local.toMs + DAY_MS) break;
+    if (endMs >= local.fromMs - UNITS_MS.d) offsets.push(changes[i + 1] as number);
+    if (endMs > local.toMs + UNITS_MS.d) break;
   }
   return { fromMs: local.fromMs - Math.max(...offsets), toMs: local.toMs - Math.min(...offsets) };
 }
@@ -73,7 +71,7 @@ function formatIn(timeZone: string): Intl.DateTimeFormat | undefined {
 
 function offsetIn(text: string): number {
   const [, sign, hours = 0, minutes = 0] = /([+-])(\d\d):(\d\d)/.exec(text) ?? [];
-  return (sign === '-' ? -1 : 1) * (60 * Number(hours) + Number(minutes)) * MINUTE_MS;
+  return (sign === '-' ? -1 : 1) * (60 * Number(hours) + Number(minutes)) * UNITS_MS.m;
 }
 
 function changesOf(name: string): number[] {
@@ -87,8 +85,8 @@ function changesOf(name: string): number[] {
   const changes = [0, sample(0)];
   for (let timeMs = STEP_MS; timeMs < END_MS; timeMs += STEP_MS) {
     if (sample(timeMs) === changes.at(-1)) continue;
-    for (let beforeMs = timeMs - STEP_MS; timeMs - beforeMs > MINUTE_MS;) {
-      const middleMs = Math.floor((beforeMs + timeMs) / 2 / MINUTE_MS) * MINUTE_MS;
+    for (let beforeMs = timeMs - STEP_MS; timeMs - beforeMs > UNITS_MS.m;) {
+      const middleMs = Math.floor((beforeMs + timeMs) / 2 / UNITS_MS.m) * UNITS_MS.m;
       if (sample(middleMs) === changes.at(-1)) beforeMs = middleMs;
       else timeMs = middleMs;
     }

@@ -1,7 +1,16 @@
 /** Parses the filters that come from LogsQL, and refuses its other filters by name, which would otherwise be text. */
 
 import { plainNumber } from './amounts.ts';
-import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.ts';
+import {
+  ALL_RECORDS,
+  joined,
+  not,
+  type Operator,
+  QUERY_LIMITS,
+  type Query,
+  queryError,
+  within,
+} from './query.ts';
 import { INTERVAL, type QueryReader, TERM_END } from './query-reader.ts';
 import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.ts';
 
@@ -43,40 +52,30 @@ export function parseLogsqlFilter(reader: QueryReader, named: string | undefined
   if (reader.take(named === undefined ? equals : /=(?=(?:"(?:[^"\\]|\\.)*"|'[^']*'|`[^`]*`)\*)/y))
     return exact(reader, field);
   if (reader.take(RANGE_CALL(reader)))
-    return parseInterval(reader, field) ?? fail(reader, 'two bounds, as in range[1, 5)');
+    return parseInterval(reader, field) ?? reader.fail('expected two bounds, as in range[1, 5)');
   const name = (reader.take(CALL(reader)) ??
     (named === undefined ? null : reader.take(/(in)\s+\(/iy)))?.[1]?.toLowerCase();
   if (name === undefined) return undefined;
   if (name === 'in' && !reader.peek(FIRST_VALUE)) {
     const text = reader.subquery();
-    return reader.take(/\)/y) ? { kind: 'subquery', field, text } : fail(reader, 'a closing parenthesis');
+    reader.expect(/\)/y, 'a closing parenthesis');
+    return { kind: 'subquery', field, text };
   }
-  const read = (): Query =>
-    name === 're'
-      ? matching(reader, field)
-      : /^(?:in|exact)$/.test(name)
-        ? exact(reader, field)
-        : phrase(reader, named, reader.isLogsql && /_a(?:ny|ll)$/.test(name));
-  return joined(name === 'contains_all' ? 'and' : 'or', list(reader, read));
+  if (name === 're') return list(reader, () => matching(reader, field));
+  if (name === 'in' || name === 'exact') return list(reader, () => exact(reader, field));
+  const read = (): Query => phrase(reader, named, reader.isLogsql && /_a(?:ny|ll)$/.test(name));
+  return list(reader, read, name === 'contains_all' ? 'and' : 'or');
 }
 
 /** Parses a range such as `[1, 5)`. Returns undefined and consumes nothing if there is none. */
 export function parseInterval(reader: QueryReader, field: string): Query | undefined {
   const [, open, low = '', high = '', close] = reader.take(RANGE) ?? [];
   if (open === undefined) return undefined;
-  const bound = (operator: Operator, value: string): Query[] => {
-    if (/^[+-]?inf$/i.test(value)) return [];
-    return [
-      {
-        kind: 'compare',
-        field,
-        operator,
-        value: field === '_time' ? instantOf(value, operator === '<=') : plainNumber(value),
-      },
-    ];
+  const end = (operator: Operator, value: string): [Operator, string | undefined] => {
+    if (/^[+-]?inf$/i.test(value)) return [operator, undefined];
+    return [operator, field === '_time' ? instantOf(value, operator === '<=') : plainNumber(value)];
   };
-  const bounds = [...bound(open === '[' ? '>=' : '>', low), ...bound(close === ']' ? '<=' : '<', high)];
-  return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
+  return within(field, [end(open === '[' ? '>=' : '>', low), end(close === ']' ? '<=' : '<', high)]);
 }
 
 /** Completes a Unix time or a time of day to the first nanosecond of its last unit, or to the last one. */
@@ -108,15 +107,14 @@ function orMissing(field: string, test: Query): Query {
 function selector(reader: QueryReader): Query {
   const alternatives: Query[][] = [[]];
   while (!reader.take(/\}/y)) {
-    const label = reader.string() ?? reader.take(/[\p{L}\d_.@/-]+/uy)?.[0] ?? fail(reader, 'a label or }');
+    const label = reader.string() ?? reader.expect(/[\p{L}\d_.@/-]+/uy, 'a label or }');
     const field = label === 'partition' ? '_partition' : label;
-    const operator =
-      reader.take(/[=!]~|!?=|(?:not_)?in\s*\(/y)?.[0] ?? fail(reader, '=, !=, =~, !~, in or not_in');
+    const operator = reader.expect(/[=!]~|!?=|(?:not_)?in\s*\(/y, '=, !=, =~, !~, in or not_in');
     const read = (): Query => (operator.endsWith('~') ? matching(reader, field, true) : exact(reader, field));
-    const test = operator.endsWith('(') ? joined('or', list(reader, read)) : read();
+    const test = operator.endsWith('(') ? list(reader, read) : read();
     alternatives.at(-1)?.push(/^[!n]/.test(operator) ? not(test) : test);
     if (reader.take(/or\b/iy)) alternatives.push([]);
-    else if (!reader.take(/,|(?=\})/y)) fail(reader, 'a comma or }');
+    else reader.expect(/,|(?=\})/y, 'a comma or }');
   }
   return joined(
     'or',
@@ -125,21 +123,21 @@ function selector(reader: QueryReader): Query {
 }
 
 /** Reads the arguments after an opening parenthesis. `*` stands for any value, which Grafana sends for "All". */
-function list(reader: QueryReader, read: () => Query): Query[] {
+function list(reader: QueryReader, read: () => Query, kind: 'and' | 'or' = 'or'): Query {
   const tests: Query[] = [];
   const { termsMax } = QUERY_LIMITS;
   while (!reader.take(/\)/y)) {
-    if (tests.length === termsMax) throw queryError(reader.next(), `a query is limited to ${termsMax} terms`);
+    if (tests.length === termsMax) reader.fail(`a query is limited to ${termsMax} terms`);
     tests.push(reader.take(/\*(?=\s*[,)])/y) ? ALL_RECORDS : read());
-    if (!reader.take(/,|(?=\))/y)) fail(reader, 'a comma or a closing parenthesis');
+    reader.expect(/,|(?=\))/y, 'a comma or a closing parenthesis');
   }
-  return tests;
+  return joined(kind, tests);
 }
 
 /** Reads a word or a string, and whether a `*` follows it. */
 function argument(reader: QueryReader): { text: string; isQuoted: boolean; isOpenEnd: boolean } {
   const quoted = reader.string();
-  const text = quoted ?? reader.take(WORD)?.[0] ?? fail(reader, 'a word or a "string"');
+  const text = quoted ?? reader.expect(WORD, 'a word or a "string"');
   return { text, isQuoted: quoted !== undefined, isOpenEnd: reader.take(/(?<!\s)\*/y) !== null };
 }
 
@@ -163,8 +161,7 @@ function phrase(reader: QueryReader, field: string | undefined, keepsCase: boole
 
 function matching(reader: QueryReader, field: string, isWhole = false): Query {
   const offset = reader.next() + 1;
-  const written =
-    reader.regexp() ?? reader.take(/[^\s,()}"'`|]+/y)?.[0] ?? fail(reader, 'a "regular expression"');
+  const written = reader.regexp() ?? reader.expect(/[^\s,()}"'`|]+/y, 'a "regular expression"');
   const body = written.replace(/^\(\?i\)/, '');
   if (/\[:\^?[a-z]+:\]/.test(body))
     throw queryError(offset, 'classes such as [:alpha:] are not supported; write [a-zA-Z]');
@@ -172,8 +169,4 @@ function matching(reader: QueryReader, field: string, isWhole = false): Query {
   const source = withDotAll(isWhole ? `^(?:${body})$` : body);
   const test: Query = { kind: 'regex', field, source, ignoresCase: body !== written, offset };
   return matchesEmpty(source) ? orMissing(field, test) : test;
-}
-
-function fail(reader: QueryReader, wanted: string): never {
-  throw queryError(reader.next(), `expected ${wanted}`);
 }

@@ -20,6 +20,7 @@ import {
   QUERY_LIMITS,
   type Query,
   queryError,
+  within,
 } from './query.ts';
 import { FIELD, type QueryReader, TERM_END } from './query-reader.ts';
 import { withPeriods } from './time-periods.ts';
@@ -107,18 +108,14 @@ class Parser {
     if (reader.take(/\(/y)) {
       const query = this.or(field, depth + 1);
       if (reader.peek(/\|/y))
-        throw queryError(
-          reader.next(),
+        reader.fail(
           'a pipe cannot be inside parentheses, except in field:in(subquery); for alternatives, write OR',
         );
       if (!reader.take(/\)/y)) throw queryError(start, 'this parenthesis is not closed');
       return query;
     }
     if (reader.peek(END) || reader.peek(or) || reader.peek(and) || reader.peek(/NOT\s/y))
-      throw queryError(
-        start,
-        field === undefined ? 'expected a search term' : `expected a value for ${field}`,
-      );
+      reader.fail(field === undefined ? 'expected a search term' : `expected a value for ${field}`);
     const { termsMax } = QUERY_LIMITS;
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(STAR)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
@@ -140,7 +137,7 @@ class Parser {
   #timeTerm(term: Query, start: number): Query {
     const reader = this.#reader;
     if (reader.peek(/offset\s+-?\d/iy))
-      throw queryError(reader.next(), 'offset can only follow an age, as in _time:1h offset 1d');
+      reader.fail('offset can only follow an age, as in _time:1h offset 1d');
     reader.timeTerms.push({ term, start, end: reader.next() });
     return withPeriods(term);
   }
@@ -161,7 +158,7 @@ class Parser {
     const reader = this.#reader;
     const operator = reader.take(OPERATOR)?.[0] as Operator | undefined;
     if (operator !== undefined) {
-      if (reader.peek(OPERATOR)) throw queryError(reader.next(), 'the comparisons are <, <=, =, >= and >');
+      if (reader.peek(OPERATOR)) reader.fail('the comparisons are <, <=, =, >= and >');
       const isQuoted = reader.isAtQuote();
       // An ID such as 0xff or 1_2 must stay equal to itself.
       const value = isQuoted || operator === '=' ? reader.value() : plainNumber(reader.value());
@@ -170,19 +167,13 @@ class Parser {
     const open = reader.take(/[[{]/y);
     if (open === null) return undefined;
     const low = reader.value(true);
-    if (!reader.take(/TO\s/iy))
-      throw queryError(
-        reader.next(),
-        'expected TO, as in [1 TO 5]; quote a value that starts with a bracket',
-      );
+    reader.expect(/TO\s/iy, 'TO, as in [1 TO 5]; quote a value that starts with a bracket');
     const high = reader.value(true);
     const close = reader.take(/[\]}]/y);
     if (close === null) throw queryError(open.index, 'this range is not closed');
-    const bounds: Query[] = [];
-    if (low !== '*')
-      bounds.push({ kind: 'compare', field, operator: open[0] === '[' ? '>=' : '>', value: low });
-    if (high !== '*')
-      bounds.push({ kind: 'compare', field, operator: close[0] === ']' ? '<=' : '<', value: high });
-    return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
+    return within(field, [
+      [open[0] === '[' ? '>=' : '>', low === '*' ? undefined : low],
+      [close[0] === ']' ? '<=' : '<', high === '*' ? undefined : high],
+    ]);
   }
 }

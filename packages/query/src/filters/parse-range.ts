@@ -55,7 +55,7 @@ function addressRange(reader: QueryReader, field: string, family: number): Range
   };
   const low = address();
   const high = reader.take(/,/y) ? address() : low;
-  if (!reader.take(/\)/y)) throw queryError(reader.next(), 'expected a closing parenthesis');
+  reader.expect(/\)/y, 'a closing parenthesis');
   return { kind: 'range', field, of: 'address', low, high };
 }
 

@@ -81,6 +81,15 @@ export abstract class QueryReader {
     return found;
   }
 
+  expect(pattern: RegExp, what: string): string {
+    return this.take(pattern)?.[0] ?? this.fail(`expected ${what}`);
+  }
+
+  /** Throws BAD_REQUEST for the place of the cursor. */
+  fail(problem: string): never {
+    throw queryError(this.next(), problem);
+  }
+
   field(): string | undefined {
     if (this.isLogsql && this.peek(STRING_FIELD)) {
       const name = this.string() || '_msg';
@@ -117,11 +126,7 @@ export abstract class QueryReader {
 
   /** Reads the value of a comparison or, with `isInRange`, one end of a range. */
   value(isInRange = false): string {
-    const quoted = this.#quoted();
-    if (quoted !== undefined) return quoted;
-    const word = this.take(isInRange ? BOUND : WORD);
-    if (word === null) throw queryError(this.#at, 'expected a value to compare with');
-    return unescapeWord(word[0]);
+    return this.#quoted() ?? unescapeWord(this.expect(isInRange ? BOUND : WORD, 'a value to compare with'));
   }
 
   /** Reads a word, a phrase or a regular expression. */
@@ -153,8 +158,7 @@ export abstract class QueryReader {
   #word(hasField: boolean): { text: string; isOpenEnd: boolean } {
     const start = this.next();
     const bare = this.isLogsql ? this.peek(LOGSQL_WORD)?.[0] : undefined;
-    const word = this.take(WORD)?.[0];
-    if (word === undefined) throw queryError(start, 'expected a word, a "phrase" or a /regular expression/');
+    const word = this.expect(WORD, 'a word, a "phrase" or a /regular expression/');
     if (this.isLogsql && (bare === undefined || (!hasField && /^-|:/.test(bare))))
       throw queryError(
         start,
@@ -168,10 +172,7 @@ export abstract class QueryReader {
   }
 
   #quoted(): string | undefined {
-    if (!this.isAtQuote()) return undefined;
-    const quoted = this.string();
-    if (quoted === undefined) throw queryError(this.#at, 'this quote is not closed');
-    return quoted;
+    return this.isAtQuote() ? (this.string() ?? this.fail('this quote is not closed')) : undefined;
   }
 }
 

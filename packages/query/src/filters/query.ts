@@ -96,6 +96,14 @@ export function joined(kind: 'and' | 'or', operands: readonly Query[]): Query {
   return operands.length === 1 ? (operands[0] as Query) : { kind, operands };
 }
 
+/** Compares a field with the ends of a range. An end without a value is open. */
+export function within(field: string, ends: readonly [Operator, string | undefined][]): Query {
+  const bounds = ends.flatMap(([operator, value]): Query[] =>
+    value === undefined ? [] : [{ kind: 'compare', field, operator, value }],
+  );
+  return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
+}
+
 export function mapTerms(query: Query, map: (term: Term) => Query): Query {
   if (query.kind === 'not') return not(mapTerms(query.operand, map));
   if (!('operands' in query)) return map(query);

@@ -4,6 +4,7 @@ import {
   BUILT_IN_FIELDS,
   type Extraction,
   FORMAT_STYLES,
+  FUNCTION_KINDS,
   type GroupKey,
   type MathStep,
   type Pipe,
@@ -16,18 +17,6 @@ import { encodeParts, type Part, partsOf } from './query-program.ts';
 
 const KEEPS = { nothing: 0, unlessFound: 1, original: 2 } as const;
 const KEYS = { value: 0, pattern: 1, fieldName: 2, number: 3, time: 4 } as const;
-const FUNCTIONS = {
-  count: 0,
-  count_uniq: 1,
-  sum: 2,
-  avg: 3,
-  min: 4,
-  max: 5,
-  example: 6,
-  quantile: 7,
-  uniq_values: 8,
-  row_any: 9,
-} as const;
 
 /** The built-in fields that the matcher has to provide. */
 export function builtInFieldsOf(plan: Plan, wantsRows: boolean): string[] {
@@ -38,10 +27,7 @@ export function builtInFieldsOf(plan: Plan, wantsRows: boolean): string[] {
 
 export function encodePlan(plan: Plan, { wantsRows }: { readonly wantsRows: boolean }): Uint8Array {
   const used = builtInFieldsOf(plan, wantsRows);
-  const builtIn = BUILT_IN_FIELDS.reduce(
-    (bits, name, i) => (used.includes(name) ? bits | (1 << i) : bits),
-    0,
-  );
+  const builtIn = used.reduce((bits, name) => bits | (1 << BUILT_IN_FIELDS.indexOf(name)), 0);
   const pipes = list(plan.pipes, (pipe) => pipeParts(pipe, plan.bucketZone));
   return encodeParts([...partsOf(plan.filter), Number(wantsRows), builtIn, ...pipes]);
 }
@@ -153,7 +139,7 @@ function functionParts({
     ...partsOf(condition),
     flag(inNanoseconds),
     ...list(labels),
-    FUNCTIONS[kind],
+    FUNCTION_KINDS.indexOf(kind),
     ...(limit === undefined ? [] : [limit]),
     ...(share === undefined ? [] : [String(share)]),
   ];

@@ -2,19 +2,10 @@
  * Encodes a query for the Rust matcher. crates/search/src/program.rs describes the format.
  */
 import { MendlogError } from '@mendlog/core';
-import type { Query } from '../filters/query.ts';
+import { type Query, within } from '../filters/query.ts';
 
-const KINDS = {
-  and: 0,
-  or: 1,
-  not: 2,
-  exists: 3,
-  text: 4,
-  regex: 5,
-  compare: 6,
-  range: 7,
-  among: 8,
-} as const;
+/** The kinds of nodes, in the order of their codes. */
+const KINDS = ['and', 'or', 'not', 'exists', 'text', 'regex', 'compare', 'range', 'among'] as const;
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
 const QUOTED = 8;
 const NANOSECONDS = 16;
@@ -39,7 +30,7 @@ export function encodeParts(parts: readonly Part[]): Uint8Array {
 /** Throws BAD_REQUEST for a subquery. */
 export function partsOf(query: Query): Part[] {
   if (query.kind === 'subquery') throw new MendlogError('BAD_REQUEST', 'a tail takes no subquery');
-  const kind = KINDS[query.kind];
+  const kind = KINDS.indexOf(query.kind);
   switch (query.kind) {
     case 'and':
     case 'or':
@@ -63,19 +54,13 @@ export function partsOf(query: Query): Part[] {
       const { field, of, low, high } = query;
       if (of === 'address') return [kind, field, low, high];
       // Ages such as `_time:5m` are still unresolved only in a plan without `nowMs`, in which they match any time.
-      if (of === 'age') return [KINDS.exists, field];
-      return [
-        KINDS.and,
-        2,
-        KINDS.compare,
-        field,
-        String(low),
-        ORDERINGS['>='],
-        KINDS.compare,
-        field,
-        String(high),
-        ORDERINGS['<='],
-      ];
+      if (of === 'age') return partsOf({ kind: 'exists', field });
+      return partsOf(
+        within(field, [
+          ['>=', String(low)],
+          ['<=', String(high)],
+        ]),
+      );
     }
     case 'compare':
       return [

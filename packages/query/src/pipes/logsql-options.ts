@@ -3,10 +3,11 @@
  * reads it alike, and one that does not know them refuses it.
  */
 
-import { ALL_RECORDS, joined, mapTerms, type Query, queryError } from '../filters/query.ts';
-import { mapFilters, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.ts';
+import { ALL_RECORDS, joined, type Query, queryError } from '../filters/query.ts';
+import { mapAllTerms, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.ts';
 import type { PipeReader } from './pipe-reader.ts';
 import { subqueriesIn } from './pipeline-fields.ts';
+import { isAge } from './query-time.ts';
 
 export interface LogsqlOptions {
   /** The time from which `_time:5m` counts back. With `live`, as in a tail, such a filter matches every record. */
@@ -69,11 +70,7 @@ export function withOptions({ filter, pipes }: Pipeline, { now, filters, steps }
     ...(typeof now === 'number' && { nowMs: now }),
   };
   if (now !== 'live') return pipeline;
-  return mapFilters(pipeline, (own) =>
-    mapTerms(own, (term) =>
-      term.kind === 'range' && term.of === 'age' && term.low === 0 ? ALL_RECORDS : term,
-    ),
-  );
+  return mapAllTerms(pipeline, (term) => (isAge(term) && term.low === 0 ? ALL_RECORDS : term));
 }
 
 function inEachStep(pipe: Pipe, { stepMs: step, offsetMs: offset }: Steps): Pipe[] {

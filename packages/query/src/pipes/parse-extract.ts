@@ -38,14 +38,7 @@ export function parseExtract(reader: PipeReader): ExtractPipe {
     );
   if (placeholders.slice(0, -1).some(({ suffix }) => suffix === ''))
     throw queryError(start, 'the fields of a pattern need text between them');
-  return {
-    kind: 'extract',
-    condition,
-    from: sourceField(reader),
-    keeps: keptFields(reader),
-    prefix,
-    placeholders,
-  };
+  return { kind: 'extract', condition, prefix, placeholders, ...endings(reader) };
 }
 
 /** `extract_regexp [if (filter)] "text (?P<field>…)" [from field] [keep_original_fields | skip_empty_results]` */
@@ -61,15 +54,7 @@ export function parseRegexp(reader: PipeReader): RegexpPipe {
       `expected a quoted regular expression with 1 to ${listMax} named groups, such as "port (?P<port>[0-9]+)"`,
     );
   if (new Set(names).size < names.length) throw queryError(start, 'two groups have the same name');
-  return {
-    kind: 'regexp',
-    condition,
-    from: sourceField(reader),
-    keeps: keptFields(reader),
-    source,
-    offset: start + 1,
-    names,
-  };
+  return { kind: 'regexp', condition, source, offset: start + 1, names, ...endings(reader) };
 }
 
 /** `unpack_json [if (filter)] [[from] field] [fields (name, …)] [result_prefix text]`, and the endings of `extract` */
@@ -79,20 +64,12 @@ export function parseUnpack(reader: PipeReader, format: UnpackPipe['format']): U
   const listed = reader.keyword('fields') ? reader.list(() => reader.writtenName()) : [];
   const prefix = reader.keyword('result_prefix') ? reader.argument('a prefix') : '';
   const fields = listed.length > 0 ? listed : ['*'];
-  return {
-    kind: 'unpack',
-    format,
-    condition,
-    from,
-    fields,
-    prefix,
-    keeps: keptFields(reader),
-    ...(reader.isLogsql && { setsLevel: true }),
-  };
+  const keeps = keptFields(reader);
+  return { kind: 'unpack', format, condition, from, fields, prefix, keeps, setsLevel: reader.isLogsql };
 }
 
-function sourceField(reader: PipeReader): string {
-  return reader.keyword('from') ? reader.name() : '_message';
+function endings(reader: PipeReader): Pick<Extraction, 'from' | 'keeps'> {
+  return { from: reader.keyword('from') ? reader.name() : '_message', keeps: keptFields(reader) };
 }
 
 export function keptFields(reader: PipeReader): Extraction['keeps'] {

@@ -13,19 +13,20 @@ const AMOUNT = new RegExp(String.raw`(?:${DURATION}|\d+(?:\.\d+)?[KMG]i?B)(?![\w
 const FIELD = /[\p{L}_@$][\p{L}\p{N}_@$.]*/uy;
 
 export function parseMath(reader: PipeReader): MathPipe {
-  const { listMax, termsMax } = QUERY_LIMITS;
-  const results: MathPipe['results'][number][] = [];
-  do {
-    const start = reader.next();
-    if (results.length === listMax) throw queryError(start, `a list is limited to ${listMax} items`);
-    const steps = expression(reader, 0);
-    if (steps.length > termsMax) throw queryError(start, `an expression is limited to ${termsMax} terms`);
-    const text = reader.text.slice(start, reader.next()).trim();
-    if (reader.peek(/[=<>!&]/y))
-      throw queryError(reader.next(), 'expected + - * / % ^ or a name, as in math errors / total as ratio');
-    results.push({ name: reader.keyword('as') || !reader.peek(/[,|)]|$/y) ? reader.name() : text, steps });
-  } while (reader.take(/,/y));
+  // A parenthesis here starts an expression.
+  const results = reader.list(() => result(reader), false);
   return { kind: 'math', results, ...(reader.isLogsql && { inNanoseconds: true }) };
+}
+
+function result(reader: PipeReader): MathPipe['results'][number] {
+  const { termsMax } = QUERY_LIMITS;
+  const start = reader.next();
+  const steps = expression(reader, 0);
+  if (steps.length > termsMax) throw queryError(start, `an expression is limited to ${termsMax} terms`);
+  const text = reader.text.slice(start, reader.next()).trim();
+  if (reader.peek(/[=<>!&]/y))
+    reader.fail('expected + - * / % ^ or a name, as in math errors / total as ratio');
+  return { name: reader.keyword('as') || !reader.peek(/[,|)]|$/y) ? reader.name() : text, steps };
 }
 
 function expression(reader: PipeReader, depth: number, level = 0): MathStep[] {
@@ -39,8 +40,7 @@ function expression(reader: PipeReader, depth: number, level = 0): MathStep[] {
 
 function operand(reader: PipeReader, depth: number): MathStep[] {
   const { depthMax } = QUERY_LIMITS;
-  if (depth > depthMax)
-    throw queryError(reader.next(), `a query is limited to ${depthMax} levels of nesting`);
+  if (depth > depthMax) reader.fail(`a query is limited to ${depthMax} levels of nesting`);
   if (reader.take(/-/y)) return [{ number: 0 }, ...operand(reader, depth + 1), { operation: '-' }];
   if (reader.take(/\(/y)) {
     const steps = expression(reader, depth + 1);
@@ -52,13 +52,8 @@ function operand(reader: PipeReader, depth: number): MathStep[] {
   if (number !== null) return [{ number: Number(number[0]) }];
   const amount = reader.take(AMOUNT);
   if (amount !== null) return [{ number: amountOf(amount[0], reader.isLogsql) }];
-  return [
-    {
-      field: reader.peek(/["'`]/y)
-        ? reader.name()
-        : reader.fieldOf(reader.expect(FIELD, 'a number or the name of a field')),
-    },
-  ];
+  if (reader.peek(/["'`]/y)) return [{ field: reader.name() }];
+  return [{ field: reader.fieldOf(reader.expect(FIELD, 'a number or the name of a field')) }];
 }
 
 function call(reader: PipeReader, depth: number): MathStep[] {

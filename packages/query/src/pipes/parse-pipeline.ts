@@ -25,9 +25,9 @@ const PARSERS = {
   top: parseTop,
   sort: parseSort,
   limit: (reader) => ({ kind: 'sort', keys: [], offset: 0, limit: reader.optionalCount() ?? 10 }),
-  fields: (reader) => ({ kind: 'fields', fields: reader.list(() => reader.name()) }),
+  fields: (reader) => ({ kind: 'fields', fields: reader.names() }),
   filter(reader) {
-    if (reader.isAtPipeEnd()) throw queryError(reader.next(), 'expected a filter');
+    if (reader.isAtPipeEnd()) reader.fail('expected a filter');
     return { kind: 'filter', filter: reader.filter() };
   },
   extract: parseExtract,
@@ -36,7 +36,7 @@ const PARSERS = {
   uniq: parseUniq,
   math: parseMath,
   rename: (reader) => parseRename(reader, 'rename'),
-  delete: (reader) => ({ kind: 'delete', fields: reader.list(() => reader.name()) }),
+  delete: (reader) => ({ kind: 'delete', fields: reader.names() }),
   extract_regexp: parseRegexp,
   unpack_json: (reader) => parseUnpack(reader, 'json'),
   unpack_logfmt: (reader) => parseUnpack(reader, 'logfmt'),
@@ -113,7 +113,7 @@ class PipelineReader extends PipeReader {
     const pipes: Pipe[] = [];
     const ends = [this.next()];
     while (this.take(/\|/y)) {
-      if (pipes.length === pipesMax) throw queryError(this.next(), `a query is limited to ${pipesMax} pipes`);
+      if (pipes.length === pipesMax) this.fail(`a query is limited to ${pipesMax} pipes`);
       pipes.push(PARSERS[pipeName(this)](this));
       ends.push(this.next());
       this.made = pipes.flatMap(addedFields);
@@ -137,7 +137,7 @@ function parse(text: string, readerOptions: ReaderOptions = {}): Parsed {
   const options = reader.isLogsql ? undefined : parseOptions(reader);
   const { pipeline: written, ...places } = reader.pipeline();
   const pipeline = options === undefined ? written : withOptions(written, options);
-  if (reader.peek(/\)/y)) throw queryError(reader.next(), 'this parenthesis was not opened');
+  if (reader.peek(/\)/y)) reader.fail('this parenthesis was not opened');
   const excessWord = reader.peek(/[a-z_]+/iy)?.[0];
   reader.expect(
     /$/y,
@@ -155,8 +155,7 @@ function parse(text: string, readerOptions: ReaderOptions = {}): Parsed {
 
 function pipeName(reader: PipeReader): PipeName {
   if (reader.peek(/(?:json|logfmt)(?![\w.:])/y))
-    throw queryError(
-      reader.next(),
+    reader.fail(
       'fields are already detected: remove this pipe, or use unpack_json or unpack_logfmt for the text in a field',
     );
   // The words filter and stats may be omitted.
@@ -172,17 +171,11 @@ function pipeName(reader: PipeReader): PipeName {
 
 /** `sort [by] (field [desc], …) [desc] [offset N] [limit N] [partition by (field, …)]` */
 function parseSort(reader: PipeReader): SortPipe {
-  const keys = sortKeys(reader);
-  let pipe: SortPipe = {
-    kind: 'sort',
-    keys: descends(reader) ? reversed(keys) : keys,
-    offset: 0,
-    limit: NO_LIMIT,
-  };
+  let pipe = sortBy(sortKeys(reader), descends(reader));
   for (;;) {
     if (reader.keyword('offset')) pipe = { ...pipe, offset: reader.count() };
     else if (reader.keyword('limit')) pipe = { ...pipe, limit: reader.count() };
-    else if (reader.keyword('partition')) pipe = { ...pipe, dividers: dividers(reader) };
+    else if (reader.keyword('partition')) pipe = { ...pipe, dividers: reader.listBy(() => reader.name()) };
     else return pipe;
   }
 }
@@ -193,26 +186,24 @@ function parseFirst(reader: PipeReader, isLast: boolean): SortPipe {
   const keys = reader.peek(/by\b|\(/iy) ? sortKeys(reader) : [];
   if (keys.length === 0 || limit === 0)
     throw queryError(start, 'first and last need a field and at least one row, as in last 3 by (took)');
-  const pipe: SortPipe = { kind: 'sort', keys: isLast ? reversed(keys) : keys, offset: 0, limit };
-  return reader.keyword('partition') ? { ...pipe, dividers: dividers(reader) } : pipe;
+  const pipe = { ...sortBy(keys, isLast), limit };
+  return reader.keyword('partition') ? { ...pipe, dividers: reader.listBy(() => reader.name()) } : pipe;
 }
 
 function sortKeys(reader: PipeReader): SortPipe['keys'] {
-  reader.keyword('by');
-  return reader.list(() => ({ field: reader.name(), isDescending: descends(reader) }));
+  return reader.listBy(() => ({ field: reader.name(), isDescending: descends(reader) }));
 }
 
 function descends(reader: PipeReader): boolean {
   return !reader.keyword('asc') && reader.keyword('desc');
 }
 
-function reversed(keys: SortPipe['keys']): SortPipe['keys'] {
-  return keys.map(({ field, isDescending }) => ({ field, isDescending: !isDescending }));
-}
-
-function dividers(reader: PipeReader): string[] {
-  reader.keyword('by');
-  return reader.list(() => reader.name());
+function sortBy(written: SortPipe['keys'], isReversed: boolean): SortPipe {
+  const keys = written.map(({ field, isDescending }) => ({
+    field,
+    isDescending: isDescending !== isReversed,
+  }));
+  return { kind: 'sort', keys, offset: 0, limit: NO_LIMIT };
 }
 
 /** `rename field [as] name, …`, and `copy` */
@@ -237,7 +228,7 @@ function parseContext(reader: PipeReader): ContextPipe {
     lines[side] = reader.count();
     if (lines[side] > contextLinesMax)
       throw queryError(start, `stream_context is limited to ${contextLinesMax} lines on each side`);
-    if (reader.keyword('by')) return { kind: 'context', ...lines, by: reader.list(() => reader.name()) };
+    if (reader.keyword('by')) return { kind: 'context', ...lines, by: reader.names() };
   } while (!reader.isAtPipeEnd());
   return { kind: 'context', ...lines };
 }

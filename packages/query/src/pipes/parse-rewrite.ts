@@ -7,8 +7,8 @@ import type { PipeReader } from './pipe-reader.ts';
 
 type FormatPart = FormatPipe['parts'][number];
 
-/** Matches `$$`, `$name` and `${name}`. */
-const REFERENCE = /\$(?:\$|(\w+)|\{(\w+)\})/g;
+/** Matches literal text, and the `$$`, `$name` or `${name}` after it. */
+const REPLACEMENT_PART = /(.*?)(?:\$(?:(\$)|(\w+)|\{(\w+)\})|$)/gs;
 
 /** `format [if (filter)] "text <field> text" [as name] [keep_original_fields | skip_empty_results]` */
 export function parseFormat(reader: PipeReader): FormatPipe {
@@ -60,20 +60,14 @@ export function parseReplace(reader: PipeReader, isRegexp: boolean): ReplacePipe
 
 /** Splits a replacement at its references to groups. One to a group that does not exist stands for no text. */
 function withGroups(replacement: string, names: readonly string[]): ReplacePipe['replacement'] {
-  let at = 0;
-  const parts = Array.from(
-    replacement.matchAll(REFERENCE),
-    ({ 0: whole, 1: bare, 2: name = bare, index }) => {
-      const text = replacement.slice(at, name === undefined ? index + 1 : index);
-      at = index + whole.length;
-      if (name === undefined) return { text, group: NO_LIMIT };
-      return {
-        text,
-        group: /^(?:0|[1-9]\d{0,7})$/.test(name) ? Number(name) : names.indexOf(name) + 1 || NO_LIMIT,
-      };
+  return Array.from(
+    replacement.matchAll(REPLACEMENT_PART),
+    ([, text = '', dollar = '', bare, name = bare]) => {
+      if (name === undefined) return { text: text + dollar, group: NO_LIMIT };
+      const isNumber = /^(?:0|[1-9]\d{0,7})$/.test(name);
+      return { text, group: isNumber ? Number(name) : names.indexOf(name) + 1 || NO_LIMIT };
     },
   );
-  return [...parts, { text: replacement.slice(at), group: NO_LIMIT }];
 }
 
 function targetField(reader: PipeReader): string {

@@ -28,16 +28,15 @@ const STEP_MAX = 1e14;
 export function parseStats(reader: PipeReader): StatsPipe {
   const keys = reader.keyword('by') || reader.peek(/\(/y) ? reader.list(() => groupKey(reader)) : [];
   const functions = reader.list(() => statsFunction(reader));
-  return checked(reader, { kind: 'stats', keys, functions });
+  return grouping(reader, { keys, functions });
 }
 
 /** `top [N] [by] (key, …) [hits as name]` */
 export function parseTop(reader: PipeReader): StatsPipe {
   const ranked = reader.optionalCount() ?? 10;
-  reader.keyword('by');
-  const keys = reader.list(() => groupKey(reader));
+  const keys = reader.listBy(() => groupKey(reader));
   const name = reader.keyword('hits') ? alias(reader) : undefined;
-  return checked(reader, { kind: 'stats', ranked, keys, functions: [countAs(name ?? 'hits')] });
+  return grouping(reader, { ranked, keys, functions: [countAs(name ?? 'hits')] });
 }
 
 /** `uniq [by] (field, …) [with hits] [limit N]` */
@@ -48,12 +47,8 @@ export function parseUniq(reader: PipeReader): StatsPipe {
   if (keys.length === 0 || keys.some(({ field }) => field.endsWith('*')))
     throw queryError(start, 'uniq needs the whole name of a field');
   const functions = reader.take(/(?:with\s+)?hits\b/iy) ? [countAs('hits')] : [];
-  return checked(reader, {
-    kind: 'stats',
-    keys,
-    functions,
-    ...(reader.keyword('limit') && { ranked: reader.count() }),
-  });
+  const limit = reader.keyword('limit') && { ranked: reader.count() };
+  return grouping(reader, { keys, functions, ...limit });
 }
 
 /** `patterns [N] [by (key, …)] [from field]` */
@@ -61,33 +56,26 @@ export function parsePatterns(reader: PipeReader): StatsPipe {
   const ranked = reader.optionalCount() ?? NO_LIMIT;
   const keys = reader.keyword('by') ? reader.list(() => groupKey(reader)) : [];
   const field = reader.keyword('from') ? reader.name() : '_message';
-  return checked(reader, {
-    kind: 'stats',
-    ranked,
-    keys: [...keys, { kind: 'pattern', name: 'pattern', field }],
-    functions: [
-      countAs('count'),
-      { kind: 'example', name: 'example', fields: [field], condition: ALL_RECORDS },
-    ],
-  });
+  keys.push({ kind: 'pattern', name: 'pattern', field });
+  const example = { kind: 'example', name: 'example', fields: [field], condition: ALL_RECORDS } as const;
+  return grouping(reader, { ranked, keys, functions: [countAs('count'), example] });
 }
 
 export function parseFieldNames(reader: PipeReader): StatsPipe {
   const keys: GroupKey[] = [{ kind: 'fieldName', name: alias(reader) ?? 'name', field: '*' }];
-  return checked(reader, { kind: 'stats', ranked: NO_LIMIT, keys, functions: [countAs('hits')] });
+  return grouping(reader, { ranked: NO_LIMIT, keys, functions: [countAs('hits')] });
 }
 
 function countAs(name: string): StatsFunction {
   return { kind: 'count', name, fields: [], condition: ALL_RECORDS };
 }
 
-function checked(reader: PipeReader, pipe: StatsPipe): StatsPipe {
+function grouping(reader: PipeReader, pipe: Omit<StatsPipe, 'kind'>): StatsPipe {
   const names = [...pipe.keys, ...pipe.functions].map(({ name }) => name);
   const repeated = names.find((name, i) => names.indexOf(name) < i);
-  if (repeated !== undefined)
-    throw queryError(reader.next(), `two results are named ${repeated}; rename one with as`);
-  if (pipe.ranked === 0) throw queryError(reader.next(), 'the number of groups must be at least 1');
-  return pipe;
+  if (repeated !== undefined) reader.fail(`two results are named ${repeated}; rename one with as`);
+  if (pipe.ranked === 0) reader.fail('the number of groups must be at least 1');
+  return { kind: 'stats', ...pipe };
 }
 
 function alias(reader: PipeReader): string | undefined {
@@ -110,13 +98,8 @@ function groupKey(reader: PipeReader): GroupKey {
 function amount(reader: PipeReader, kind: 'time' | 'number'): number {
   const initial = reader.take(/(?:second|minute|hour|day|week)\b/y)?.[0][0];
   const number = kind === 'number' ? reader.take(NUMBER)?.[0] : undefined;
-  const text = initial
-    ? `1${initial}`
-    : (number ??
-      reader.expect(
-        INTERVAL,
-        `${kind === 'number' ? 'a number, or ' : ''}an interval such as 30s, 5m, 1h, 1d or 1w`,
-      ));
+  const wanted = `${kind === 'number' ? 'a number, or ' : ''}an interval such as 30s, 5m, 1h, 1d or 1w`;
+  const text = initial ? `1${initial}` : (number ?? reader.expect(INTERVAL, wanted));
   return amountOf(text, kind === 'number' && reader.isLogsql);
 }
 
@@ -144,7 +127,7 @@ function statsFunction(reader: PipeReader): StatsFunction {
   const ownName =
     `${kind}(${given.join(', ') || (kind === 'rate' ? '' : '*')}) ${reader.text.slice(conditionAt, reader.next())}`.trim();
   const name = alias(reader) ?? ownName;
-  if (reader.peek(/by\b/iy)) throw queryError(reader.next(), 'by comes first, as in stats by (path) count()');
+  if (reader.peek(/by\b/iy)) reader.fail('by comes first, as in stats by (path) count()');
   const shared = { name, fields, condition, ...(reader.isLogsql && { inNanoseconds: true }) };
   if (kind === 'rate' || kind === 'rate_sum')
     return { kind: kind === 'rate' ? 'count' : 'sum', ...shared, isRate: true };

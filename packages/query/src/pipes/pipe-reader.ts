@@ -21,12 +21,6 @@ export abstract class PipeReader extends QueryReader {
     return this.take(new RegExp(String.raw`${word}(?=[\s,()|"'\`]|$)`, 'iy')) !== null;
   }
 
-  expect(pattern: RegExp, what: string): string {
-    const found = this.take(pattern);
-    if (found === null) throw queryError(this.next(), `expected ${what}`);
-    return found[0];
-  }
-
   /** Reads one of the names, ignoring case. The error for any other word suggests a similar name. */
   oneOf<Name extends string>(names: readonly Name[], what: string, advice = ''): Name {
     const start = this.next();
@@ -61,6 +55,10 @@ export abstract class PipeReader extends QueryReader {
     return this.fieldOf(this.writtenName());
   }
 
+  names(): string[] {
+    return this.list(() => this.name());
+  }
+
   count(): number {
     return Math.min(Number(this.expect(/\d+(?![\w.])/y, 'a whole number')), NO_LIMIT);
   }
@@ -69,18 +67,23 @@ export abstract class PipeReader extends QueryReader {
     return this.peek(/-?\d/y) ? this.count() : undefined;
   }
 
-  /** Reads comma-separated items, with or without parentheses around them. */
-  list<Item>(read: () => Item): Item[] {
-    const isEnclosed = this.take(/\(/y) !== null;
+  /** Reads comma-separated items, by default with or without parentheses around them. */
+  list<Item>(read: () => Item, isEnclosed = this.take(/\(/y) !== null): Item[] {
     const items: Item[] = [];
     const { listMax } = QUERY_LIMITS;
     do {
       if (isEnclosed && this.peek(/\)/y)) break;
-      if (items.length === listMax) throw queryError(this.next(), `a list is limited to ${listMax} items`);
+      if (items.length === listMax) this.fail(`a list is limited to ${listMax} items`);
       items.push(read());
     } while (this.take(/,/y));
     if (isEnclosed) this.expect(/\)/y, 'a comma or a closing parenthesis');
     return items;
+  }
+
+  /** Reads a list, which may follow the word `by`. */
+  listBy<Item>(read: () => Item): Item[] {
+    this.keyword('by');
+    return this.list(read);
   }
 
   filter(): Query {

@@ -1,6 +1,6 @@
 /** The syntax tree of a query with pipes. `top`, `uniq`, `patterns` and `field_names` are forms of `stats`, and `limit`, `first` and `last` of `sort`. */
 
-import type { Query } from '../filters/query.ts';
+import { mapTerms, type Query, type Term } from '../filters/query.ts';
 
 export const BUILT_IN_FIELDS: readonly string[] = [
   '_time',
@@ -159,18 +159,22 @@ export type GroupKey = { readonly name: string; readonly field: string } & (
     }
 );
 
+/** The functions that the matcher computes, in the order of their codes. */
+export const FUNCTION_KINDS = [
+  'count',
+  'count_uniq',
+  'sum',
+  'avg',
+  'min',
+  'max',
+  'example',
+  'quantile',
+  'uniq_values',
+  'row_any',
+] as const;
+
 export interface StatsFunction {
-  readonly kind:
-    | 'count'
-    | 'count_uniq'
-    | 'sum'
-    | 'avg'
-    | 'min'
-    | 'max'
-    | 'example'
-    | 'quantile'
-    | 'uniq_values'
-    | 'row_any';
+  readonly kind: (typeof FUNCTION_KINDS)[number];
   readonly name: string;
   readonly fields: readonly string[];
   readonly condition: Query;
@@ -198,16 +202,16 @@ export function keepsRecords({ kind }: Pipe): boolean {
   return ['filter', 'extract', 'regexp', 'unpack', 'math', 'format', 'replace', 'copy'].includes(kind);
 }
 
-/** Replaces the filter, and the filters and conditions of all pipes. */
-export function mapFilters(pipeline: Pipeline, map: (filter: Query) => Query): Pipeline {
+/** Replaces the terms of the filter, and of the filters and conditions of all pipes. */
+export function mapAllTerms(pipeline: Pipeline, map: (term: Term) => Query): Pipeline {
   const mapped = <Part extends { readonly condition: Query }>(part: Part): Part => ({
     ...part,
-    condition: map(part.condition),
+    condition: mapTerms(part.condition, map),
   });
   const pipes = pipeline.pipes.map((pipe) => {
-    if (pipe.kind === 'filter') return { ...pipe, filter: map(pipe.filter) };
+    if (pipe.kind === 'filter') return { ...pipe, filter: mapTerms(pipe.filter, map) };
     if (pipe.kind === 'stats') return { ...pipe, functions: pipe.functions.map(mapped) };
     return 'condition' in pipe ? mapped(pipe) : pipe;
   });
-  return { ...pipeline, filter: map(pipeline.filter), pipes };
+  return { ...pipeline, filter: mapTerms(pipeline.filter, map), pipes };
 }

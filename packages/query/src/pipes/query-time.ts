@@ -1,33 +1,33 @@
 /** The parts of a query that depend on when it runs and on its time range: `_time:5m` and `rate()`. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { mapTerms, type Operator, type Query, type Term } from '../filters/query.ts';
+import { joined, type Operator, type Query, type RangeTerm } from '../filters/query.ts';
 import { timeBound } from '../filters/time-periods.ts';
-import { type MathStep, mapFilters, type Pipe, type Pipeline } from './pipe.ts';
+import { type MathStep, mapAllTerms, type Pipe, type Pipeline } from './pipe.ts';
 import { termsIn } from './pipeline-fields.ts';
 
+export function isAge(term: Query): term is Extract<RangeTerm, { of: 'age' }> {
+  return term.kind === 'range' && term.of === 'age';
+}
+
 export function hasAges(pipeline: Pipeline): boolean {
-  return termsIn(pipeline).some((term) => term.kind === 'range' && term.of === 'age');
+  return termsIn(pipeline).some(isAge);
 }
 
 /** Replaces ages by the times that they stand for. */
 export function withTimes(pipeline: Pipeline, nowMs: number): Pipeline {
-  return mapFilters(pipeline, (filter) => mapTerms(filter, (term) => termAt(term, nowMs)));
-}
-
-function termAt(query: Term, nowMs: number): Query {
-  if (query.kind !== 'range' || query.of !== 'age') return query;
   const bound = (operator: Operator, ageMs: number) => timeBound(operator, Math.max(0, nowMs - ageMs));
   // The upper bound is the start of the next millisecond, so that times with nanoseconds are included.
-  return { kind: 'and', operands: [bound('>=', query.high), bound('<', query.low - 1)] };
+  return mapAllTerms(pipeline, (term) =>
+    isAge(term) ? joined('and', [bound('>=', term.high), bound('<', term.low - 1)]) : term,
+  );
 }
 
 /** Narrows a window to the ages that every match must have. */
 export function windowOfAges(filter: Query, window: TimeWindow, nowMs: number): TimeWindow {
   return requiredTerms(filter)
-    .flatMap((term) =>
-      term.kind === 'range' && term.of === 'age' ? { fromMs: nowMs - term.high, toMs: nowMs - term.low } : [],
-    )
+    .filter(isAge)
+    .map(({ low, high }) => ({ fromMs: nowMs - high, toMs: nowMs - low }))
     .reduce(overlap, window);
 }
 

@@ -3,9 +3,9 @@
 import { MendlogError } from '@mendlog/core';
 import { logsqlNameOf } from '../filters/logsql-dialect.ts';
 import { hasValue } from '../filters/parse-logsql.ts';
-import { joined, mapTerms, QUERY_LIMITS, queryError } from '../filters/query.ts';
+import { joined, QUERY_LIMITS, queryError } from '../filters/query.ts';
 import { quotedName } from '../filters/query-reader.ts';
-import { mapFilters, type Pipeline, type QueryRow } from './pipe.ts';
+import { mapAllTerms, type Pipeline, type QueryRow } from './pipe.ts';
 import type { PipeReader } from './pipe-reader.ts';
 import { subqueriesIn } from './pipeline-fields.ts';
 
@@ -43,15 +43,10 @@ export function subqueryValues(rows: readonly QueryRow[]): string[] {
 /** Replaces the subqueries by their values, which are in the order of subqueriesIn(). */
 export function withValues(pipeline: Pipeline, lists: readonly (readonly string[])[]): Pipeline {
   const texts = subqueriesIn(pipeline);
-  return mapFilters(pipeline, (filter) =>
-    mapTerms(filter, (term) => {
-      const values = term.kind === 'subquery' ? lists[texts.indexOf(term.text)] : undefined;
-      if (term.kind !== 'subquery' || values === undefined) return term;
-      const { field } = term;
-      return joined('or', [
-        { kind: 'among', field, values },
-        ...(values.includes('') ? [hasValue(field, '')] : []),
-      ]);
-    }),
-  );
+  return mapAllTerms(pipeline, (term) => {
+    const values = term.kind === 'subquery' ? lists[texts.indexOf(term.text)] : undefined;
+    if (term.kind !== 'subquery' || values === undefined) return term;
+    const among = { kind: 'among', field: term.field, values } as const;
+    return values.includes('') ? joined('or', [among, hasValue(term.field, '')]) : among;
+  });
 }

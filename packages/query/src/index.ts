@@ -4,7 +4,7 @@ export { amountOf, DURATION } from './filters/amounts.ts';
 export { describeFilter } from './filters/describe-filter.ts';
 export { highlightPattern, highlightTerms } from './filters/highlight.ts';
 export { noMatchHint } from './filters/no-match-hint.ts';
-export { ALL_RECORDS, QUERY_LIMITS, type Query, type TextTerm } from './filters/query.ts';
+export { QUERY_LIMITS, type Query, type TextTerm } from './filters/query.ts';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.ts';
 export { escapeRegex } from './filters/regex-source.ts';
 export { compileFormat, reportingFormat } from './log-format/compile-format.ts';

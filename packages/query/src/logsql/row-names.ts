@@ -1,6 +1,5 @@
 /** Rows under the names that the clients of VictoriaLogs know for the built-in fields. */
 import { LOGSQL_NAMES, logsqlNameOf } from '../filters/logsql-dialect.ts';
-import { ALL_RECORDS } from '../filters/query.ts';
 import { quote } from '../filters/query-reader.ts';
 import type { Pipe, QueryRow } from '../pipes/pipe.ts';
 import { coversField, fieldUse } from '../pipes/pipeline-fields.ts';
@@ -18,7 +17,7 @@ export interface RowNames {
 
 /** Names the results of pipes, which have the names of fields as they were written. */
 export function rowNamesOf(pipes: readonly Pipe[]): RowNames {
-  const { columns } = fieldUse({ filter: ALL_RECORDS, pipes });
+  const { columns } = fieldUse({ pipes });
   const shown = new Map<string, string[]>();
   for (const name of ['_raw', '_version']) if (!columns?.includes(name)) shown.set(name, []);
   for (const [name, field] of LOGSQL_NAMES)

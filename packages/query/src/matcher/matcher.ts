@@ -42,11 +42,16 @@ export function matcherOf(load: () => Search): Matcher {
   };
 }
 
-function compiledQuery(module: Search, program: Uint8Array): CompiledPlan['on'] {
+function compiledQuery(module: Search, plain: Uint8Array, format?: CompiledFormat): CompiledPlan['on'] {
+  const encoded =
+    format && encodeParts([Number(format.reports === true), ...format.parts, format.textFields]);
+  const program = encoded ? Buffer.concat([plain, encoded]) : plain;
+  const identified = encoded && { formatId: hash('sha256', encoded, 'base64') };
   // This compiles the regular expressions, which may fail.
   const required = unpackRequired(checked(module.requiredTokens(program)));
   return (name, zone) => ({
     zone,
+    ...identified,
     requiredTokens: () => required,
     match({ bytes, ends }: PackedGroup, { window, wantsSpan = false }: MatchOptions = {}) {
       const { fromMs = -Infinity, toMs = Infinity } = window ?? {};
@@ -76,16 +81,9 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
       !(format.reads.pattern || format.reads.time || format.textFields > 0 || format.reports || usesLevel())
     )
       return plain(name, reading);
-    const own = byFormat.getOrInsertComputed(format, () => withFormat(module, program, format));
+    const own = byFormat.getOrInsertComputed(format, () => compiledQuery(module, program, format));
     return own(name, reading);
   };
-}
-
-function withFormat(module: Search, program: Uint8Array, format: CompiledFormat): CompiledPlan['on'] {
-  const encoded = encodeParts([Number(format.reports === true), ...format.parts, format.textFields]);
-  const own = compiledQuery(module, Buffer.concat([program, encoded]));
-  const formatId = hash('sha256', encoded, 'base64');
-  return (name, reading) => ({ ...own(name, reading), formatId });
 }
 
 function compiledPlan(module: Search, plan: Plan): CompiledPlan {

@@ -1,8 +1,8 @@
 /** Finds the fields that a query expects, so that it can warn about partitions whose records lack them. */
 
 import { partsOf, type Query } from '../filters/query.ts';
-import { BUILT_IN_FIELDS, type Pipeline } from './pipe.ts';
-import { fieldUse, filtersOf, requiredFields } from './pipeline-fields.ts';
+import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.ts';
+import { fieldUse, filtersOf, inputsOf, requiredFields } from './pipeline-fields.ts';
 
 export interface FieldNeed {
   readonly field: string;
@@ -20,21 +20,16 @@ export interface FieldNeed {
 export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
   const { filter, pipes } = pipeline;
   const filters = [filter, ...pipes.flatMap(filtersOf)];
-  const [selecting, compared] = [comparedIn(filter), filters.flatMap(comparedIn)];
-  const filtered = pipes.flatMap((pipe) => (pipe.kind === 'filter' ? comparedIn(pipe.filter) : []));
-  const aggregated = pipes.flatMap((pipe) =>
-    pipe.kind === 'stats'
-      ? [...pipe.keys.map(({ field }) => field), ...pipe.functions.flatMap(({ fields }) => fields)]
-      : [],
-  );
+  const compared = filters.flatMap(comparedIn);
+  const inputsOfAll = (kind: Pipe['kind']) => pipes.filter((pipe) => pipe.kind === kind).flatMap(inputsOf);
   const sorted = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys.map(({ field }) => field) : []));
   const choices = filters.flatMap(choicesIn);
   const [terms, required] = [filters.flatMap(partsOf), requiredFields(filter)];
   const partitionsFor = (field: string): FieldNeed['partitions'] => {
     // `code:* code:>5` expects records without the field.
     if (terms.some((term) => term.kind === 'exists' && term.field === field)) return 'any';
-    if ([...selecting, ...filtered, ...sorted].includes(field)) return 'all';
-    return [...compared, ...aggregated].includes(field) ? 'matching' : 'any';
+    if ([...comparedIn(filter), ...inputsOfAll('filter'), ...sorted].includes(field)) return 'all';
+    return [...compared, ...inputsOfAll('stats')].includes(field) ? 'matching' : 'any';
   };
   return fieldUse(pipeline)
     .read.filter((field) => (field === '_level' ? compared.includes(field) : isOwn(field)))

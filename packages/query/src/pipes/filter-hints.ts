@@ -87,29 +87,26 @@ export function filterHints(terms: readonly Query[], context: Context): FilterHi
 function termHints(term: Query, context: Context): FilterHint[] {
   if (term.kind === 'range' && term.of === 'address') return [addressListHint(quotedName(term.field))];
   if (term.kind !== 'text' && term.kind !== 'compare') return [];
-  if (term.field === '_time') return timeHints(term);
+  const value = term.kind === 'text' ? term.text : term.value;
+  if (term.field === '_time') return timeHints(term, value);
   // A pipe may give it any value.
-  if (term.field === '_level') return context.made.includes('_level') ? [] : levelHints(term);
+  if (term.field === '_level') return context.made.includes('_level') ? [] : levelHints(term, value);
   // LogsQL refuses other languages' syntax by itself, and compares amounts of any unit.
-  if (context.isLogsql)
-    return term.kind === 'compare' &&
-      term.operator !== '=' &&
-      !QUANTITY.test(term.value) &&
-      !NUMBER.test(term.value)
-      ? comparisonHints(term)
-      : [];
+  if (context.isLogsql) {
+    const isOrdered = term.kind === 'compare' && term.operator !== '=';
+    return isOrdered && !QUANTITY.test(value) && !NUMBER.test(value) ? comparisonHints(term) : [];
+  }
   return [
     ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term)),
-    ...(context.made.includes(term.field ?? '') ? [] : levelFieldHints(term)),
-    ...quotedBlockHints(term, context),
+    ...(context.made.includes(term.field ?? '') ? [] : levelFieldHints(term, value)),
+    ...quotedBlockHints(term.field, value, context),
   ];
 }
 
-function quotedBlockHints(term: TextTerm | Comparison, { text }: Context): FilterHint[] {
-  const value = term.kind === 'text' ? term.text : term.value;
-  if (term.field === undefined || rangeOfWord('', value)?.of !== 'address' || !text.includes(quote(value)))
+function quotedBlockHints(field: string | undefined, value: string, { text }: Context): FilterHint[] {
+  if (field === undefined || rangeOfWord('', value)?.of !== 'address' || !text.includes(quote(value)))
     return [];
-  const name = quotedName(term.field);
+  const name = quotedName(field);
   const message = `in quotes, ${value} is only text; for the network, write ${name}:${value}`;
   return [{ message, unless: `${name}:${quote(value)}` }];
 }
@@ -122,8 +119,7 @@ function addressListHint(name: string): FilterHint {
   };
 }
 
-function timeHints(term: TextTerm | Comparison): FilterHint[] {
-  const value = term.kind === 'text' ? term.text : term.value;
+function timeHints(term: TextTerm | Comparison, value: string): FilterHint[] {
   if (/^\d{4}(?:-\d\d|$|\d{6})/.test(value) || (term.kind === 'text' && term.isOpenStart)) return [];
   return [
     {
@@ -132,15 +128,14 @@ function timeHints(term: TextTerm | Comparison): FilterHint[] {
   ];
 }
 
-function levelHints(term: TextTerm | Comparison): FilterHint[] {
-  const value = term.kind === 'text' ? term.text : term.value;
+function levelHints(term: TextTerm | Comparison, value: string): FilterHint[] {
   if (LEVEL.test(value) || /^\d+$/.test(value)) return [UNKNOWN_SCALE];
   const message = `${value} is not a level; the levels are trace, debug, info, warn, error and fatal`;
   return [{ message, unless: term.kind === 'text' ? filterText(term) : `_level:=${quote(value)}` }];
 }
 
-function levelFieldHints(term: TextTerm | Comparison): FilterHint[] {
-  const [field = '', value] = [term.field, term.kind === 'text' ? term.text : term.value];
+function levelFieldHints(term: TextTerm | Comparison, value: string): FilterHint[] {
+  const { field = '' } = term;
   if (!/level|severity/i.test(field) || !LEVEL.test(value)) return [];
   const name = quotedName(field);
   if (term.kind === 'compare' && term.operator !== '=') {
@@ -156,24 +151,17 @@ function levelFieldHints(term: TextTerm | Comparison): FilterHint[] {
 function textHints(term: TextTerm, context: Context): FilterHint[] {
   const { field, text } = term;
   const unless = filterText(term);
-  if (/[\n\r\t]/.test(text))
-    return [
-      {
-        message: String.raw`in quotes, \n, \r and \t are control characters; write \\ for a backslash`,
-        unless,
-        excuse: '*',
-      },
-    ];
+  const escapes = String.raw`in quotes, \n, \r and \t are control characters; write \\ for a backslash`;
+  if (/[\n\r\t]/.test(text)) return [{ message: escapes, unless, excuse: '*' }];
+  const asText = (remedy: string): FilterHint => ({
+    message: `${text} was searched as text; ${remedy}`,
+    unless,
+  });
   const [, name, operator = '', value = ''] = (field === undefined && ASSIGNMENT.exec(text)) || [];
   // Quotes say that the text is meant.
   if (context.text.includes(quote(text))) return [];
   if (field === undefined && ['', '='].includes(operator) && rangeOfWord('', value || text))
-    return [
-      {
-        message: `${text} was searched as text; for the range, write ${name ?? 'field'}:${value || text}`,
-        unless,
-      },
-    ];
+    return [asText(`for the range, write ${name ?? 'field'}:${value || text}`)];
   if (name !== undefined) return [assignmentHint({ name, operator, value }, context)];
   if (/^(?:contains\w*|\w+_range)$/.test(text) && context.text.includes(`${text}(`)) {
     const message = `${text}() is not a filter; write field:(a OR b) for a list, and field:[1 TO 5] for a range`;
@@ -183,7 +171,7 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
   if (habit === undefined) return [];
   // Messages have words such as 'admin' too, and may not have been logged yet.
   const isProse = field === undefined && /^'|\?$/.test(text);
-  return [{ message: `${text} was searched as text; ${habit[1]}`, unless, ...(isProse && { excuse: '*' }) }];
+  return [{ ...asText(habit[1]), ...(isProse && { excuse: '*' }) }];
 }
 
 /**
@@ -241,16 +229,10 @@ function wordOf(term: Query | undefined): string {
 function comparisonHints({ field, operator, value, isQuoted }: Comparison): FilterHint[] {
   const name = quotedName(field);
   if (operator !== '=') return rangeHints(name, value);
-  if (!isQuoted && rangeOfWord(field, value))
-    return [
-      {
-        message: `${value} was compared as text; for the range, write ${name}:${value}`,
-        unless: `${name}:=${quote(value)}`,
-      },
-    ];
+  const forRange = rangeOfWord(field, value) && `for the range, write ${name}:${value}`;
   const habit = value.includes('*')
     ? '* is a wildcard in field:text*, but not after ='
-    : [...FIELD_HABITS, ...HABITS].find(([form]) => form.test(value))?.[1];
+    : (forRange ?? [...FIELD_HABITS, ...HABITS].find(([form]) => form.test(value))?.[1]);
   if (isQuoted || habit === undefined) return [];
   return [{ message: `${value} was compared as text; ${habit}`, unless: `${name}:=${quote(value)}` }];
 }
@@ -262,29 +244,15 @@ function rangeHints(name: string, value: string): FilterHint[] {
   // A dash is how request logs write that there is no value.
   const others = 'NOT (>=0 OR <0 OR ="-" OR ="")';
   if (NUMBER.test(value)) {
-    const remedy = 'if they have a unit, add one, as in 500ms or 10MB';
-    return [
-      {
-        message: `${name} has values that are not plain numbers, which a comparison with ${value} skips; ${remedy}`,
-        where: `${name}:(* ${others})`,
-        excuse: `${name}:(>=0 OR <0)`,
-      },
-    ];
+    const message = `${name} has values that are not plain numbers, which a comparison with ${value} skips; if they have a unit, add one, as in 500ms or 10MB`;
+    return [{ message, where: `${name}:(* ${others})`, excuse: `${name}:(>=0 OR <0)` }];
   }
-  if (!QUANTITY.test(value))
-    return [
-      {
-        message: `${value} is not a number, so the numbers in ${name} were compared with it as text`,
-        where: `${name}:>=0`,
-      },
-    ];
+  if (!QUANTITY.test(value)) {
+    const message = `${value} is not a number, so the numbers in ${name} were compared with it as text`;
+    return [{ message, where: `${name}:>=0` }];
+  }
   const message = `${name} has text or numbers of an unknown unit, which a comparison with ${value} skips; compare such numbers with a plain number`;
   const comparable = `>=${quote(value)} OR <${quote(value)}`;
-  return [
-    {
-      message,
-      where: `${name}:(* NOT (${comparable} OR =0 OR ="-" OR =""))`,
-      excuse: `${name}:((${comparable}) NOT =0)`,
-    },
-  ];
+  const where = `${name}:(* NOT (${comparable} OR =0 OR ="-" OR =""))`;
+  return [{ message, where, excuse: `${name}:((${comparable}) NOT =0)` }];
 }

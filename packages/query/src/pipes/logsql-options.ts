@@ -49,7 +49,7 @@ export function parseOptions(reader: PipeReader): ParsedOptions | undefined {
     reader.expect(/\)/y, 'a closing parenthesis');
   }
   // These filters apply to every subquery, so one of their own would apply to itself.
-  if (subqueriesIn({ filter: joined('and', filters), pipes: [] }).length > 0)
+  if (subqueriesIn({ filter: joined('and', filters) }).length > 0)
     throw queryError(0, 'global_filter takes no subquery');
   reader.subqueryOptions = `${reader.text.slice(0, reader.next())}) `;
   const [, step, offset] = reader.take(/, step=([1-9]\d{0,13}) offset (-?\d{1,14})/y) ?? [];

@@ -1,7 +1,7 @@
 /** Which fields a query reads, and which it returns. */
 
 import { similarName } from '@mendlog/core';
-import { partsOf, type Query } from '../filters/query.ts';
+import { ALL_RECORDS, partsOf, type Query } from '../filters/query.ts';
 import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe.ts';
 
 export interface FieldUse {
@@ -22,7 +22,7 @@ const BUILT_IN_ALIASES: ReadonlyMap<string, string> = new Map([
   ['timestamp', '_time'],
 ]);
 
-export function fieldUse({ filter, pipes }: Pipeline): FieldUse {
+export function fieldUse({ filter = ALL_RECORDS, pipes = [] }: Partial<Pipeline>): FieldUse {
   const read = new Set(fieldsIn(filter));
   const warnings: string[] = [];
   const added: string[] = [];
@@ -132,12 +132,12 @@ export function requiredFields(filter: Query): string[] {
 }
 
 /** The terms of all filters and conditions in a query. */
-export function termsIn({ filter, pipes }: Pipeline): Query[] {
+export function termsIn({ filter = ALL_RECORDS, pipes = [] }: Partial<Pipeline>): Query[] {
   return [filter, ...pipes.flatMap(filtersOf)].flatMap(partsOf).filter(({ kind }) => kind !== 'not');
 }
 
 /** The distinct texts of a query's subqueries. */
-export function subqueriesIn(pipeline: Pipeline): string[] {
+export function subqueriesIn(pipeline: Partial<Pipeline>): string[] {
   return [...new Set(termsIn(pipeline).flatMap((term) => (term.kind === 'subquery' ? term.text : [])))];
 }
 

@@ -3,7 +3,6 @@
  * rows that the earlier pipes produce.
  */
 
-import { ALL_RECORDS } from '../filters/query.ts';
 import { quotedName } from '../filters/query-reader.ts';
 import { type FilterHint, filterHints } from './filter-hints.ts';
 import { logsqlOptions } from './logsql-options.ts';
@@ -15,13 +14,13 @@ import { hasAges } from './query-time.ts';
 export function pipelineHints(text: string, pipeline: Pipeline): FilterHint[] {
   const { filter, pipes, isLogsql = false } = pipeline;
   return [
-    ...filterHints(termsIn({ filter, pipes: [] }), { text, made: [], isLogsql }),
+    ...filterHints(termsIn({ filter }), { text, made: [], isLogsql }),
     ...pipes.flatMap((pipe, i) => pipeHints(text, pipe, { ...pipeline, pipes: pipes.slice(0, i) })),
   ];
 }
 
 function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
-  const [terms, { isLogsql = false }] = [termsIn({ filter: ALL_RECORDS, pipes: [pipe] }), earlier];
+  const [terms, { isLogsql = false }] = [termsIn({ pipes: [pipe] }), earlier];
   // After `stats`, drop the hints with a `where` condition: stored records say nothing about aggregated rows.
   if (earlier.pipes.some(({ kind }) => kind === 'stats'))
     return filterHints(terms, { text, made: fieldUse(earlier).columns ?? [], isLogsql }).filter(
@@ -50,14 +49,14 @@ function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
  */
 function sourceOf(text: string, { filter, pipes, isLogsql }: Pipeline): string {
   const [first = '', ...rest] = splitPipeline(text);
-  const isFit = (stage: Pipeline): boolean => !hasAges(stage) && subqueriesIn(stage).length === 0;
+  const isFit = (stage: Partial<Pipeline>): boolean => !hasAges(stage) && subqueriesIn(stage).length === 0;
   const kept = pipes.flatMap((pipe, i) =>
-    (pipe.kind === 'filter' || addedFields(pipe).length > 0) && isFit({ filter: ALL_RECORDS, pipes: [pipe] })
+    (pipe.kind === 'filter' || addedFields(pipe).length > 0) && isFit({ pipes: [pipe] })
       ? (rest[i] ?? [])
       : [],
   );
   const all = `${isLogsql ? logsqlOptions() : ''}*`;
-  return [isFit({ filter, pipes: [] }) && first.trim() ? first : all, ...kept].join(' |');
+  return [isFit({ filter }) && first.trim() ? first : all, ...kept].join(' |');
 }
 
 /**

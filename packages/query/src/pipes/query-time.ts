@@ -10,7 +10,7 @@ export function isAge(term: Query): term is Extract<RangeTerm, { of: 'age' }> {
   return term.kind === 'range' && term.of === 'age';
 }
 
-export function hasAges(pipeline: Pipeline): boolean {
+export function hasAges(pipeline: Partial<Pipeline>): boolean {
   return termsIn(pipeline).some(isAge);
 }
 

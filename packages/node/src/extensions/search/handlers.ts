@@ -117,8 +117,9 @@ function scopeOf(
 /** Answers one call of `search`: a page of the newest records that match a filter, as they were stored. */
 async function findRecords(
   scope: QueryScope,
-  { q, cursor, limit }: { readonly q: string; readonly cursor?: string | undefined; readonly limit: number },
+  input: Paged & { readonly limit: number },
 ): Promise<SearchPage> {
+  const { q, cursor, limit } = input;
   parseFilter(q);
   const { prefix, shownName } = scope;
   const { window, nowMs } = planOnCoordinator(q, { window: scope.window, nowMs: scope.nowMs });
@@ -131,7 +132,7 @@ async function findRecords(
   const warnings =
     after !== undefined || partitions.length === 0
       ? []
-      : await diagnoseFilter({ ...scope, window }, q, { partitions, next, hits });
+      : await diagnoseFilter({ ...scope, window }, input, { rows: [], partitions, next, records: { hits } });
   return {
     partitions: partitions.map(shownName),
     records: hits.map(({ partition, frame, eventTimeMs, nanos }) => ({

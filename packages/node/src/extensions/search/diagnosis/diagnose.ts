@@ -22,6 +22,8 @@ import { Evidence, without } from './evidence.ts';
 import { fieldWarnings } from './field-warnings.ts';
 import { missedWarnings, talliesOf, untimedWarnings, zoneWarnings } from './time-warnings.ts';
 
+type Asked = Pick<Searched, 'q' | 'partition'> & { readonly cursor?: string | undefined };
+
 export interface Answered extends Pick<QueryResult, 'rows' | 'partitions' | 'next'> {
   /** The records behind the rows: the matches of a page, or for an aggregate their counts by partition. */
   readonly records: { readonly hits: readonly Hit[] } | { readonly tallies: readonly TimeTally[] };
@@ -39,26 +41,12 @@ const TIME_CHECKS: readonly Check[] = [untimedWarnings, missedWarnings, zoneWarn
 /** The maximum number of hints about a query's filter that are checked, since each check may need a search. */
 const HINTS_MAX = 8;
 
-export async function diagnose(
-  scope: QueryScope,
-  {
-    q: text,
-    partition,
-    cursor,
-  }: Pick<Searched, 'q' | 'partition'> & { readonly cursor?: string | undefined },
-  { rows, partitions, next, records }: Answered,
-): Promise<Diagnosis> {
+export async function diagnose(scope: QueryScope, asked: Asked, answered: Answered): Promise<Diagnosis> {
+  const [{ partition, cursor }, { partitions }] = [asked, answered];
   if (partitions.length === 0)
     return { warnings: ['no partition matches'], mistakes: ['no partition matches'] };
   const evidence = new Evidence(scope, partitions);
-  const tallies = 'hits' in records ? await talliesOf(evidence, records.hits) : records.tallies;
-  const answer = {
-    text,
-    pipeline: parsePipeline(text),
-    rows,
-    tallies,
-    isPartial: (cursor ?? next) !== undefined,
-  };
+  const answer = await answerOf(evidence, asked, answered);
   if (cursor === undefined) {
     const { warnings, mistakes } = await allWarnings(evidence, answer, TIME_CHECKS);
     const names = patternsIn(partition).filter((name) => !name.endsWith('*'));
@@ -67,20 +55,20 @@ export async function diagnose(
     );
     return { warnings: [...missing, ...warnings], mistakes: [...missing, ...mistakes] };
   }
-  if (tallies.every(({ missing }) => missing > 0)) await evidence.takeSamples();
+  if (answer.tallies.every(({ missing }) => missing > 0)) await evidence.takeSamples();
   return { warnings: await untimedWarnings(evidence, answer), mistakes: [] };
 }
 
-/** Returns only the warnings about the terms and fields of a filter, whose first page has these hits. */
-export async function diagnoseFilter(
-  scope: QueryScope,
-  text: string,
-  { partitions, next, hits }: Pick<Answered, 'partitions' | 'next'> & { readonly hits: readonly Hit[] },
-): Promise<string[]> {
-  const evidence = new Evidence(scope, partitions);
-  const [pipeline, tallies] = [parsePipeline(text), await talliesOf(evidence, hits)];
-  const answer = { text, pipeline, rows: [], tallies, isPartial: next !== undefined };
-  return (await allWarnings(evidence, answer, [])).warnings;
+/** Returns only the warnings about the terms and fields of a filter, for its first page. */
+export async function diagnoseFilter(scope: QueryScope, asked: Asked, answered: Answered): Promise<string[]> {
+  const evidence = new Evidence(scope, answered.partitions);
+  return (await allWarnings(evidence, await answerOf(evidence, asked, answered), [])).warnings;
+}
+
+async function answerOf(evidence: Evidence, { q, cursor }: Asked, answered: Answered): Promise<Answer> {
+  const { rows, next, records } = answered;
+  const tallies = 'hits' in records ? await talliesOf(evidence, records.hits) : records.tallies;
+  return { text: q, pipeline: parsePipeline(q), rows, tallies, isPartial: (cursor ?? next) !== undefined };
 }
 
 async function allWarnings(
@@ -158,13 +146,9 @@ async function hintWarnings(
   partitions: readonly string[],
 ): Promise<string[]> {
   if (where !== undefined) {
-    const found = await evidence.find(where, partitions, { isRecent: true });
-    if (found.length === 0) return [];
-    if (
-      provided !== undefined &&
-      (await evidence.find(provided, partitions, { isRecent: true })).length === 0
-    )
-      return [];
+    const recent = (filter: string) => evidence.find(filter, partitions, { isRecent: true });
+    const found = await recent(where);
+    if (found.length === 0 || (provided !== undefined && (await recent(provided)).length === 0)) return [];
     return [found.length === partitions.length ? message : `in ${evidence.list(found)}: ${message}`];
   }
   if (unless === undefined) return [message];

@@ -78,10 +78,8 @@ export class Evidence {
     const [{ shownName, readingOf, pace }, plan] = [this.scope, this.#plan(query)];
     const collector = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, plan);
     for (const [partition, own] of Map.groupBy(hits, (hit) => hit.partition)) {
-      const [compiled, frames] = [
-        plan.on(shownName(partition), readingOf(partition)),
-        own.map(({ frame }) => frame),
-      ];
+      const compiled = plan.on(shownName(partition), readingOf(partition));
+      const frames = own.map(({ frame }) => frame);
       for (const _ of scanFrames({ partition, compiled, collector }, packItems(partition, frames)))
         await pace();
     }
@@ -106,7 +104,9 @@ export class Evidence {
     const found = new Set(await this.sampled(filter, partitions, window));
     const open = new Map<string, Searched | undefined>();
     for (const partition of without(partitions, found)) {
-      const searched = this.#searched(partition, [filter, depth], window);
+      const [sample, { name, format }] = [samples.get(partition), scope.readingOf(partition)];
+      const key = JSON.stringify([partition, scope.prefix, name, format, filter, depth]);
+      const searched = sample && { key, window, head: sample.head };
       const hasMatch = searched && scope.findings.get(searched);
       if (hasMatch) found.add(partition);
       else if (hasMatch === undefined && (searched || !isRecent)) open.set(partition, searched);
@@ -132,18 +132,6 @@ export class Evidence {
     const names = partitions.toSorted().slice(0, NAMED_PARTITIONS_MAX).map(this.scope.shownName).join(', ');
     const more = partitions.length - NAMED_PARTITIONS_MAX;
     return more > 0 ? `${names} and ${more} more` : names;
-  }
-
-  #searched(partition: string, request: readonly unknown[], window: TimeWindow): Searched | undefined {
-    const sample = this.samples.get(partition);
-    const { name, format } = this.scope.readingOf(partition);
-    return (
-      sample && {
-        key: JSON.stringify([partition, this.scope.prefix, name, format, request]),
-        window,
-        head: sample.head,
-      }
-    );
   }
 }
 

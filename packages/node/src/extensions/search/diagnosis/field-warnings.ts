@@ -40,21 +40,16 @@ export async function fieldWarnings(
   const lacks = await Promise.all(
     unseen.slice(0, SEARCHED_FIELDS_MAX).map(async (lack): Promise<Lack> => {
       const found = await evidence.find(anyOf([lack.field]), lack.lacking, { window });
-      return {
-        ...lack,
-        lacking: without(lack.lacking, found),
-        isUnknown: lack.isUnknown && found.length === 0,
-      };
+      const isUnknown = lack.isUnknown && found.length === 0;
+      return { ...lack, lacking: without(lack.lacking, found), isUnknown };
     }),
   );
+  const { unknown = [], known = [] } = Object.groupBy(lacks, (lack) =>
+    lack.isUnknown ? 'unknown' : 'known',
+  );
   const warnings = await Promise.all([
-    unknownWarnings(
-      evidence,
-      lacks.filter(({ isUnknown }) => isUnknown),
-      answer,
-      mistakes,
-    ),
-    ...lacks.filter(({ isUnknown }) => !isUnknown).map((lack) => lackWarnings(evidence, lack)),
+    unknownWarnings(evidence, unknown, answer, mistakes),
+    ...known.map((lack) => lackWarnings(evidence, lack)),
   ]);
   return warnings.flat();
 }

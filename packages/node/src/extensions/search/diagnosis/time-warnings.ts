@@ -37,18 +37,12 @@ const DELIVERY_MS = 60_000;
 export async function talliesOf(evidence: Evidence, hits: readonly Hit[]): Promise<TimeTally[]> {
   const [tallies, doubtful]: [TimeTally[], Hit[]] = [[], []];
   for (const hit of hits) {
+    const partition = evidence.scope.shownName(hit.partition);
     if (hit.eventTimeMs === readFrame(hit.frame).timeMs) doubtful.push(hit);
-    else
-      tallies.push({
-        partition: evidence.scope.shownName(hit.partition),
-        stated: 1,
-        missing: 0,
-        unreadable: 0,
-      });
+    else tallies.push({ partition, stated: 1, missing: 0, unreadable: 0 });
   }
-  return doubtful.length === 0
-    ? tallies
-    : [...tallies, ...(await evidence.aggregate('* | count()', doubtful)).tallies];
+  if (doubtful.length === 0) return tallies;
+  return [...tallies, ...(await evidence.aggregate('* | count()', doubtful)).tallies];
 }
 
 /** Warns if records in the result use their write time because they have no readable time of their own. */

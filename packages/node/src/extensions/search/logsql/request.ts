@@ -2,7 +2,6 @@
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import {
-  ALL_RECORDS,
   ALL_TIME,
   fieldUse,
   hasField,
@@ -71,7 +70,7 @@ export class LogsqlRequest {
   /** The leading pipes after which each row still stands for one record, and has its time. */
   get recordPipes(): readonly WrittenPipe[] {
     const end = this.pipes.findIndex((pipe) => {
-      const { columns = ['*'], removed } = fieldUse({ filter: ALL_RECORDS, pipes: [pipe] });
+      const { columns = ['*'], removed } = fieldUse({ pipes: [pipe] });
       return (
         isAggregate(pipe) ||
         pipe.kind === 'context' ||

@@ -1,7 +1,7 @@
 /** `/select/logsql/query`: all matching rows, as lines of JSON or as CSV. */
 
 import { MendlogError } from '@mendlog/core';
-import { ALL_RECORDS, fieldUse, logsqlName, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
+import { fieldUse, logsqlName, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
 import { inSlices } from '@mendlog/transport/in-slices';
 import { stringify } from 'csv-stringify/sync';
 import { withinRateLimit } from '../../../api/calls/json-subscription.ts';
@@ -65,7 +65,7 @@ async function formatOf(request: LogsqlRequest): Promise<Format> {
   const format = request.parameters.text('format');
   if (format === undefined) return { type: 'application/stream+json', header: '', lineOf: jsonLine };
   if (format !== 'csv') throw invalid('format must be csv, or left out for lines of JSON');
-  const { columns: written = ['*'] } = fieldUse({ filter: ALL_RECORDS, pipes: request.pipes });
+  const { columns: written = ['*'] } = fieldUse({ pipes: request.pipes });
   const named = written.map(logsqlName);
   const isFixed =
     request.pipes.some(({ kind }) => kind === 'stats') && !named.some((name) => name.endsWith('*'));

@@ -1,16 +1,7 @@
 /** The LogsQL routes that return counts over time, and the results of `stats` in the format of Prometheus. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import {
-  ALL_RECORDS,
-  ALL_TIME,
-  addedFields,
-  fieldUse,
-  hasField,
-  logsqlName,
-  NO_LIMIT,
-  quote,
-} from '@mendlog/query';
+import { ALL_TIME, addedFields, fieldUse, hasField, logsqlName, NO_LIMIT, quote } from '@mendlog/query';
 import { groupInSlices, listInSlices, sortInSlices } from '@mendlog/transport/in-slices';
 import { invalid, type Parameters } from './parameters.ts';
 import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.ts';
@@ -154,7 +145,7 @@ function labelsOf(pipes: readonly WrittenPipe[]): string[] {
       throw invalid(`the pipe "${pipe.text.trim()}" cannot follow stats here`);
     else if (pipe.kind === 'math') labels = labels.filter((name) => !addedFields(pipe).includes(name));
   }
-  const { columns = [] } = fieldUse({ filter: ALL_RECORDS, pipes });
+  const { columns = [] } = fieldUse({ pipes });
   return labels.filter((name) => name !== '_time' && hasField(columns, name)).map(logsqlName);
 }
 

@@ -86,6 +86,7 @@ export {
   isSameDigest,
   type Outline,
   type OutlineRequest,
+  type OutlineRow,
   outlineOf,
 } from './search/outline.ts';
 export { PartitionFinder } from './search/partition-finder.ts';

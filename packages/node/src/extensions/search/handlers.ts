@@ -39,37 +39,33 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
   const findings = new Findings(parts.runtime);
   let admitted = 0;
 
-  const inSlot = async <Result>(
-    { partition, consistency: level }: Searched,
-    caller: RequestCaller,
-    work: () => Promise<Result>,
-  ): Promise<Result> => {
-    if (admitted >= LIMITS.searchesMax + LIMITS.searchesWaitingMax)
-      throw new MendlogError('OVERLOADED', 'too many searches are in progress; retry later');
-    admitted++;
-    try {
-      await slots.acquire(caller.identity.token?.id ?? '');
-      return await work();
-    } catch (thrown) {
-      throw await explainLoss(parts, thrown, { patterns: patternsIn(partition), level, caller });
-    } finally {
-      slots.release();
-      admitted--;
-    }
-  };
-
   const answering =
     <Input, Page extends { readonly next?: string | undefined }>(
       answer: (scope: QueryScope, input: Input) => Promise<Page>,
     ) =>
-    (input: Input & Paged, caller: RequestCaller): Promise<Page> =>
-      inSlot(input, caller, async () => {
-        const [{ cursor }, level] = [input, snapshotLevelOf(input.consistency)];
+    async (input: Input & Paged, caller: RequestCaller): Promise<Page> => {
+      const { partition, cursor, consistency } = input;
+      if (admitted >= LIMITS.searchesMax + LIMITS.searchesWaitingMax)
+        throw new MendlogError('OVERLOADED', 'too many searches are in progress; retry later');
+      admitted++;
+      try {
+        await slots.acquire(caller.identity.token?.id ?? '');
+        const level = snapshotLevelOf(consistency);
         const snapshots = level && new SearchSnapshots(parts.records, { cursor, level }, caller);
         const scope = { ...scopeOf(parts, input, { caller, snapshots }), findings };
         const page = await answer(scope, { ...input, cursor: positionOf(cursor) });
         return snapshots && page.next !== undefined ? { ...page, next: snapshots.cursorAt(page.next) } : page;
-      });
+      } catch (thrown) {
+        throw await explainLoss(parts, thrown, {
+          patterns: patternsIn(partition),
+          level: consistency,
+          caller,
+        });
+      } finally {
+        slots.release();
+        admitted--;
+      }
+    };
 
   return { rows: answering(runQuery), records: answering(findRecords) };
 }
@@ -101,11 +97,11 @@ function scopeOf(
     readingOf: (partition) => readings.compiled(partition),
     window: { fromMs: input.fromTime ?? ALL_TIME.fromMs, toMs: input.toTime ?? ALL_TIME.toMs },
     nowMs: parts.runtime.wallMs(),
-    pace: () => searches.pace(caller),
+    pace: () => searches.replicaFilter.pace(caller),
     confirmations: (partition) => parts.survey.confirmations(partition, level),
     sample: (partitions, visit) => searches.sample(partitions, caller, visit),
     search(query, collector, options, only) {
-      const request = { query, collector, level, caller, detection: { options, readings, shownName } };
+      const request = { query, collector, level, caller, options, readings, shownName };
       // Neither the search for a warning's evidence nor one that can find nothing needs a snapshot.
       if (only !== undefined) return searches.search(request, async () => only);
       const { fromMs, toMs } = collector.goal.window;

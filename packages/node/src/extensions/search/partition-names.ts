@@ -73,7 +73,11 @@ async function matchingIn(
       needed: voters.length - spare,
     }),
     async send(node) {
-      const response = await namesOn(sources, node, { wildcards, caller });
+      const options = { ...forwardedFor(caller), timeoutMs: sources.readTimeoutMs };
+      const response =
+        node === peers.self
+          ? localNames(sources, wildcards)
+          : await peers.connectionTo(node).call.peer.names.query({ wildcards }, options);
       for (const name of response.names) names.add(name);
       if (!response.isInSync) throw new MendlogError('NO_VOTE', `${node} is recovering`);
     },
@@ -91,17 +95,6 @@ async function matchingIn(
     'TOO_LARGE',
     `more than ${LIMITS.searchPartitionsMax} partitions match; use a longer prefix`,
   );
-}
-
-async function namesOn(
-  sources: NameSources,
-  node: string,
-  { wildcards, caller }: { readonly wildcards: string[]; readonly caller: RequestCaller },
-): Promise<NodeNames> {
-  const { peers, readTimeoutMs } = sources;
-  if (node === peers.self) return localNames(sources, wildcards);
-  const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
-  return await peers.connectionTo(node).call.peer.names.query({ wildcards }, options);
 }
 
 /** Lists the partitions known to this node that match the patterns. It stops at one more than a search takes. */

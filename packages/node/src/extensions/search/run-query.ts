@@ -115,17 +115,12 @@ async function pageOf(
     context === undefined
       ? await rowsOf(scope, compiled, hits)
       : await contextRows(scope, { compiled, context, hits, after, returned: Number(returned) });
-  const records = { hits: hits.slice(0, used) };
+  const found = { ...shown, partitions, records: { hits: hits.slice(0, used) } };
   const end = page.hits[used - 1];
   if (end === undefined || used === left || (used === page.hits.length && page.last === undefined))
-    return { ...shown, partitions, records };
+    return found;
   const next = formatSearchCursor({ ...end, partition: scope.shownName(end.partition) });
-  return {
-    ...shown,
-    next: `${Number(returned) + used}${nowMs === undefined ? '' : `.${nowMs}`}~${next}`,
-    partitions,
-    records,
-  };
+  return { ...found, next: `${Number(returned) + used}${nowMs === undefined ? '' : `.${nowMs}`}~${next}` };
 }
 
 /**

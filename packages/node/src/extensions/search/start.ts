@@ -4,7 +4,6 @@ import type { Matcher } from '@mendlog/query';
 import type { Handlers } from '../../protocol/handler-types.ts';
 import type { RequestCaller } from '../../protocol/request-caller.ts';
 import type { HostWith } from '../../replica/extension-host.ts';
-import { ReplicaFilter } from './coordination/replica-filter.ts';
 import { SearchCoordinator } from './coordination/search-coordinator.ts';
 import { searchOnNode } from './handlers.ts';
 import { localNames, partitionsMatching, partitionsWithPrefix } from './partition-names.ts';
@@ -35,9 +34,8 @@ export function startSearch(
 ): Search {
   const { store, records } = host;
   const matcher = scanHelper ? withHelper(scanHelper, own) : own;
-  const replicaFilter = new ReplicaFilter({ ...host, matcher, scanHelper });
   const entries = store.supports.listKeys ? records.entries : undefined;
-  const searches = new SearchCoordinator({ ...host, matcher, entries, replicaFilter });
+  const searches = new SearchCoordinator({ ...host, matcher, entries, scanHelper });
   const sources = { ...host, matcher, searches };
   host.hooks.closeOnStop(scheduleWarmUp(sources, bytesNow));
   return {
@@ -52,7 +50,7 @@ export function startSearch(
     handlers: searchOnNode(sources),
     peerHandlers: {
       names: ({ wildcards }) => localNames(host, wildcards),
-      filterParts: (request, caller) => replicaFilter.filterForPeer(request, caller),
+      filterParts: (request, caller) => searches.replicaFilter.filterForPeer(request, caller),
     },
   };
 }

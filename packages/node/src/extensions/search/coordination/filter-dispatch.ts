@@ -99,7 +99,7 @@ export class FilterDispatch {
 
   /** Builds a request for as many of the first segments as one request may hold. */
   #requestFor(segments: readonly AgreedRow[]): FilterRequest {
-    const { query, collector, detection } = this.#request;
+    const { query, collector } = this.#request;
     const runs: { partition: string; rows: AgreedRow[] }[] = [];
     for (const row of segments.slice(0, LIMITS.searchBatchSegmentsMax)) {
       const last = runs.at(-1);
@@ -107,13 +107,13 @@ export class FilterDispatch {
         last.rows.push(row);
       else runs.push({ partition: row.partition, rows: [row] });
     }
-    const { lists, ...options } = detection.options;
+    const { lists, ...options } = this.#request.options;
     const parts = runs.map(({ partition, rows }) => ({
       partition,
       segments: rows.map(({ index, digest, times, exactTimes }) => {
         return { index, digest, times, wantsTimes: exactTimes === undefined };
       }),
-      detection: detectionOn(partition, { ...detection, options }),
+      detection: detectionOn(partition, { ...this.#request, options }),
     }));
     return { query, goal: collector.goal, parts, ...(lists && { lists }) };
   }

@@ -20,7 +20,7 @@ import type { SearchRequest } from './search-request.ts';
 import type { SearchSnapshots } from './search-snapshots.ts';
 
 interface Scan {
-  readonly extent: Extent;
+  readonly partition: string;
   /** What is still to be read. */
   range: VersionRange | undefined;
 }
@@ -51,12 +51,12 @@ export class MergedReads {
 
   /** Collects the matches in the extents. Rejects like a range read. */
   async search(extents: readonly Extent[]): Promise<void> {
-    const scans = extents.map((extent): Scan => {
-      return {
-        extent,
-        range: { ...rangeOfCounters(extent.counters), limit: PAGE_RECORDS, descending: true },
-      };
-    });
+    const scans = extents.map(
+      ({ partition, counters }): Scan => ({
+        partition,
+        range: { ...rangeOfCounters(counters), limit: PAGE_RECORDS, descending: true },
+      }),
+    );
     const partitions = new Set(extents.map(({ partition }) => partition)).size;
     if (partitions > SCANS_MAX && !this.#isCongested)
       try {
@@ -106,7 +106,7 @@ export class MergedReads {
   async #finish(scan: Scan, attemptsMax: number): Promise<void> {
     const { caller } = this.#request;
     const { replicaFilter } = this.#parts;
-    const { partition } = scan.extent;
+    const { partition } = scan;
     while (scan.range !== undefined) {
       await replicaFilter.turn(caller);
       const [outcome] = await this.#read(partition, scan.range, attemptsMax);

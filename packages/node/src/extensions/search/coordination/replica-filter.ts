@@ -1,6 +1,6 @@
 /** Runs this node's share of all searches in short time slices, one per iteration of the event loop. */
 
-import { type CompressedRange, LIMITS, MendlogError, type VersionRange } from '@mendlog/core';
+import { type CompressedRange, MendlogError } from '@mendlog/core';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import {
   type ColumnScanner,
@@ -59,15 +59,6 @@ export class ReplicaFilter {
 
   constructor(options: ReplicaFilterOptions) {
     this.#options = options;
-  }
-
-  /** Reads a range from this replica alone, so the records may be stale. */
-  readLocally(partition: string, range: VersionRange): readonly Uint8Array[] {
-    return this.#options.store.readRange(partition, range, LIMITS.batchBytesTarget).frames;
-  }
-
-  reportingTo(reports: Uses<'metrics' | 'pacer'>): ReplicaFilter {
-    return new ReplicaFilter({ ...this.#options, ...reports });
   }
 
   /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */

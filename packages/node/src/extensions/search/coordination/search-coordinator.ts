@@ -15,6 +15,7 @@ import { EventTimeCache } from '@mendlog/query';
 import type { RequestedLevel } from '../../../protocol/record-service.ts';
 import type { RequestCaller } from '../../../protocol/request-caller.ts';
 import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighbours.ts';
+import { ReplicaFilter } from './replica-filter.ts';
 import { SCANS_MAX, type SearchParts } from './search-parts.ts';
 import type { SearchRequest } from './search-request.ts';
 import { SearchRun } from './search-run.ts';
@@ -23,21 +24,21 @@ import { namingPartitions } from './unread-range.ts';
 const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descending: true };
 
 export class SearchCoordinator {
+  readonly replicaFilter: ReplicaFilter;
   readonly #parts: SearchParts;
   #running = 0;
   #hasSearched = false;
 
-  constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
-    // Use two caches, so that one pass over many segments does not evict the spans' times.
-    const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
-    const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
-    const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
+  constructor(options: Omit<SearchParts, 'replicaFilter' | 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
+    this.replicaFilter = new ReplicaFilter(options);
     this.#parts = {
       ...options,
+      replicaFilter: this.replicaFilter,
       ranges: namingPartitions(options.ranges),
-      spanTimes,
-      segmentTimes,
-      requestsMax,
+      // Use two caches, so that one pass over many segments does not evict the spans' times.
+      spanTimes: new EventTimeCache(LIMITS.searchTimesCachedMax),
+      segmentTimes: new EventTimeCache(LIMITS.searchTimesCachedMax),
+      requestsMax: () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running),
     };
   }
 
@@ -50,19 +51,13 @@ export class SearchCoordinator {
    * records that need a range read.
    */
   forWarmUp(): SearchCoordinator {
-    const reports = { metrics: { searched() {}, filtered() {} }, pacer: { noteCall() {} } };
-    const replicaFilter = this.#parts.replicaFilter.reportingTo(reports);
     return new SearchCoordinator({
       ...this.#parts,
-      ...reports,
-      replicaFilter,
+      metrics: { searched() {}, filtered() {} },
+      pacer: { noteCall() {} },
       ranges: { read: async () => [] },
       entries: undefined,
     });
-  }
-
-  pace(caller: RequestCaller): Promise<void> | undefined {
-    return this.#parts.replicaFilter.pace(caller);
   }
 
   /**
@@ -92,7 +87,7 @@ export class SearchCoordinator {
   }
 
   async #newest(partition: string, caller: RequestCaller): Promise<readonly Uint8Array[]> {
-    const own = this.#parts.replicaFilter.readLocally(partition, NEWEST);
+    const own = this.#parts.store.readRange(partition, NEWEST, LIMITS.batchBytesTarget).frames;
     if (own.length > 0) return own;
     const [outcome] = await this.#parts.ranges.read(partition, [NEWEST], 'ONE', caller);
     return outcome?.frames ?? [];

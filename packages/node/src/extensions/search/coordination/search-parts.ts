@@ -1,15 +1,14 @@
 /** The dependencies and types that the steps of a search share. */
 
 import type { TimeWindow } from '@mendlog/core';
-import type { EventTimeCache, Extent, Matcher } from '@mendlog/query';
+import type { EventTimeCache, Extent, OutlineRow } from '@mendlog/query';
 import type { Uses } from '../../../replica/extension-host.ts';
 import type { SearchPeers } from '../peer-calls.ts';
-import type { ReplicaFilter } from './replica-filter.ts';
+import type { ReplicaFilter, ReplicaFilterOptions } from './replica-filter.ts';
 
 export interface SearchParts
-  extends Uses<'runtime' | 'log' | 'kernel' | 'metrics' | 'pacer' | 'readTimeoutMs'>,
-    Uses<'placement' | 'catalog' | 'ranges' | 'survey'> {
-  readonly matcher: Matcher;
+  extends ReplicaFilterOptions,
+    Uses<'log' | 'kernel' | 'placement' | 'catalog' | 'ranges' | 'survey'> {
   /** Lists a partition's keys, if the storage engine can. */
   readonly entries: Uses<'records'>['records']['entries'] | undefined;
   readonly peers: Pick<SearchPeers, 'self' | 'connectionTo'>;
@@ -21,10 +20,7 @@ export interface SearchParts
 }
 
 /** A row of a partition's digest tree: a span (64,000 counters) or a segment (250 counters). */
-export interface Row extends Extent {
-  readonly index: number;
-  /** The digest of the row's records, or undefined if the replicas disagree. */
-  readonly digest: Uint8Array | undefined;
+export interface Row extends Extent, OutlineRow {
   /** The row's own event times, if known. `times` falls back to wider bounds. */
   exactTimes: TimeWindow | undefined;
 }

@@ -13,17 +13,13 @@ export interface SearchRequest {
   readonly caller: RequestCaller;
   /** Set if serial partitions are to be read as snapshots. */
   readonly snapshots?: SearchSnapshots | undefined;
-  /** The settings for detecting the fields and event times of log lines. */
-  readonly detection: QueryContext;
-}
-
-interface QueryContext {
   readonly options: PlanOptions;
+  /** The settings for detecting the fields and event times of log lines. */
   readonly readings: PartitionReadings;
   readonly shownName: (partition: string) => string;
 }
 
-export function detectionOn(partition: string, { options, readings, shownName }: QueryContext): Detection {
+export function detectionOn(partition: string, { options, readings, shownName }: SearchRequest): Detection {
   const { timeZone, logFormat } = readings.of(partition);
   return { name: shownName(partition), partitionZone: timeZone, ...(logFormat && { logFormat }), ...options };
 }

@@ -94,7 +94,7 @@ export class SearchRun {
   constructor(parts: SearchParts, request: SearchRequest) {
     this.#parts = parts;
     this.#request = request;
-    const { options, shownName, readings } = request.detection;
+    const { options, shownName, readings } = request;
     const plan = parts.matcher.compilePlan(planQuery(request.query, options));
     this.#compiledFor = (partition) => plan.on(shownName(partition), readings.compiled(partition));
     this.#dispatch = new FilterDispatch(parts, request, plan);
@@ -292,7 +292,7 @@ export class SearchRun {
   #spansOf(partition: string, byNode: Outlines): Span[] {
     const { peers, spanTimes } = this.#parts;
     const outlines = [...byNode.values()];
-    this.#request.detection.readings.fix(
+    this.#request.readings.fix(
       partition,
       outlines.map(({ entry }) => entry),
     );
@@ -353,7 +353,7 @@ export class SearchRun {
 
   /** Filters the compressed ranges of one partition's spans on this node, and leaves the rest in `span.rest`. */
   async #scanTogether(spans: readonly Span[]): Promise<void> {
-    const { query, detection, collector, caller } = this.#request;
+    const { query, collector, caller } = this.#request;
     const { replicaFilter, spanTimes } = this.#parts;
     const wanted = spans.filter(isAgreed).filter((span) => span.isHeldHere && collector.wants(span));
     if (wanted[0] === undefined) return;
@@ -364,7 +364,7 @@ export class SearchRun {
       collector,
       compiled: this.#compiledFor(partition),
       query,
-      detection: detectionOn(partition, detection),
+      detection: detectionOn(partition, this.#request),
     };
     const ranges = wanted.map((span) => replicaFilter.rangesOf(search, span).reverse());
     const inOrder = wantsOldestFirst(collector.goal) ? ranges.flat().reverse() : ranges.flat();

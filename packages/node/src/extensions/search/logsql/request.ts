@@ -35,7 +35,8 @@ interface Composed {
 }
 
 /** A time range in whole steps, which replaces that of the request. With `steps`, each step is aggregated by itself. */
-interface Range extends Pick<LogsqlOptions, 'steps'> {
+export interface Range {
+  readonly steps?: NonNullable<LogsqlOptions['steps']>;
   readonly window: TimeWindow;
 }
 

@@ -17,7 +17,7 @@ import { LogsqlRequest } from './request.ts';
 import { sendRows } from './rows.ts';
 import { hits, statsQuery, statsQueryRange } from './series.ts';
 import { sendArrivals, sendTail } from './tail.ts';
-import { fieldNames, fieldValues, streamFieldNames, streamFieldValues, streams } from './values.ts';
+import { fieldNames, fieldValues, streamFieldNames, streamFieldValues } from './values.ts';
 
 const FORM_TYPE = 'application/x-www-form-urlencoded';
 /** The release of VictoriaLogs whose API this is. The data source's health check compares it with the one it needs. */
@@ -32,7 +32,7 @@ const LOGSQL_ROUTES = new Map<string, (request: LogsqlRequest) => Promise<unknow
   ['stats_query_range', statsQueryRange],
   ['field_names', fieldNames],
   ['field_values', fieldValues],
-  ['streams', streams],
+  ['streams', (request) => fieldValues(request, '_stream')],
   ['stream_field_names', streamFieldNames],
   ['stream_field_values', streamFieldValues],
 ]);

@@ -4,19 +4,12 @@ import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { ALL_TIME, addedFields, fieldUse, hasField, logsqlName, NO_LIMIT, quote } from '@mendlog/query';
 import { groupInSlices, listInSlices, sortInSlices } from '@mendlog/transport/in-slices';
 import { invalid, type Parameters } from './parameters.ts';
-import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.ts';
+import type { Aggregate, LogsqlRequest, Range, WrittenPipe } from './request.ts';
 import { HITS } from './values.ts';
 
 const STEPS_MAX = 50_000;
 /** The limit of steps times series in `hits`, which also lists the steps without a match. */
 const POINTS_MAX = 250_000;
-
-interface Steps {
-  readonly stepMs: number;
-  readonly offsetMs: number;
-  /** The requested range, widened to whole steps. */
-  readonly window: TimeWindow;
-}
 
 interface Sample {
   readonly metric: Record<string, string>;
@@ -26,7 +19,7 @@ interface Sample {
 
 export async function hits(request: LogsqlRequest): Promise<object> {
   const [{ parameters }, { clock }] = [request, request.exchange.context];
-  const [{ window, ...steps }, fields] = [stepsOf(parameters), [...new Set(parameters.list('field'))]];
+  const [{ window, steps }, fields] = [stepsOf(parameters), [...new Set(parameters.list('field'))]];
   const { stepMs } = steps;
   const stats = `stats by (${fields.map(quote).join(', ')}) count() as ${HITS}`;
   const { rows, warnings } = await request.aggregate([...request.recordPipes, stats], { window, steps });
@@ -82,13 +75,13 @@ export async function statsQuery(request: LogsqlRequest): Promise<object> {
 }
 
 export async function statsQueryRange(request: LogsqlRequest): Promise<object> {
-  const { window, ...steps } = stepsOf(request.parameters);
+  const range = stepsOf(request.parameters);
   const { pipes, recordPipes } = request;
   const labels = labelsOf(pipes);
   const unfit = pipes[recordPipes.length];
   if (unfit !== undefined && unfit.kind !== 'stats')
     throw invalid(`the pipe "${unfit.text.trim()}" cannot be applied to each step of a range`);
-  const { rows, warnings } = await request.aggregate(pipes, { window, steps });
+  const { rows, warnings } = await request.aggregate(pipes, range);
   if (rows.some((row) => !row.has('_time'))) throw invalid('the pipes after stats must keep _time');
   const { clock } = request.exchange.context;
   const series = await groupInSlices(clock, samplesOf(rows, labels), ({ metric }) => JSON.stringify(metric));
@@ -101,7 +94,8 @@ export async function statsQueryRange(request: LogsqlRequest): Promise<object> {
   return { status: 'success', data: { resultType: 'matrix', result }, warnings };
 }
 
-function stepsOf(parameters: Parameters): Steps {
+/** Returns the steps, and the requested range widened to whole steps. */
+function stepsOf(parameters: Parameters): Required<Range> {
   const [stepMs, offsetMs] = [parameters.durationMs('step'), parameters.durationMs('offset', '0')];
   if (stepMs < 1) throw invalid('step must be at least 1ms');
   const startOf = (ms: number): number => Math.floor((ms + offsetMs) / stepMs) * stepMs - offsetMs;
@@ -112,7 +106,7 @@ function stepsOf(parameters: Parameters): Steps {
     toMs: hasEnd ? startOf(toMs) + stepMs - 1 : toMs,
   };
   if (hasStart && hasEnd) stepCount(window, stepMs);
-  return { stepMs, offsetMs, window };
+  return { steps: { stepMs, offsetMs }, window };
 }
 
 /** Throws TOO_LARGE. */

@@ -27,14 +27,6 @@ export async function fieldNames(request: LogsqlRequest): Promise<Values> {
   return { values: await mostFirst(request, values), warnings };
 }
 
-export function fieldValues(request: LogsqlRequest): Promise<Values> {
-  return valuesOf(request, request.parameters.required('field'), request.parameters.count('limit'));
-}
-
-export function streams(request: LogsqlRequest): Promise<Values> {
-  return valuesOf(request, '_stream', request.parameters.count('limit'));
-}
-
 export async function streamFieldNames(request: LogsqlRequest): Promise<Values> {
   const { rows, warnings } = await request.aggregate([...request.pipes, `stats count() as ${HITS}`]);
   const hits = Number(rows[0]?.get(HITS));
@@ -46,7 +38,11 @@ export async function streamFieldValues(request: LogsqlRequest): Promise<Values>
 }
 
 /** Without a limit, too many values are refused instead of being left out. */
-async function valuesOf(request: LogsqlRequest, field: string, limit: number | undefined): Promise<Values> {
+export async function fieldValues(
+  request: LogsqlRequest,
+  field = request.parameters.required('field'),
+): Promise<Values> {
+  const limit = request.parameters.count('limit');
   const [name, part] = [quote(field), request.parameters.text('filter')];
   const { rows, warnings } = await request.aggregate([
     ...request.pipes,

@@ -1,7 +1,8 @@
 // The filters that come from LogsQL, and the dialect in which the API of VictoriaLogs reads its queries.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { filterText } from '../src/filters/filter-text.ts';
+import type { TextTerm } from '../src/filters/query.ts';
+import { termText } from '../src/filters/query-reader.ts';
 import { matchesEmpty } from '../src/filters/regex-source.ts';
 import { logsqlOptions, namedPartitions, parseFilter, parsePipeline, rowNamesOf } from '../src/index.ts';
 import { loadMatcher } from '../src/load-matcher.ts';
@@ -148,13 +149,13 @@ describe('LogsQL filters', () => {
     );
   });
 
-  test.for([
-    'a:=1.10 a:="1.10" NOT (b:>5 OR NOT c:*) "x y":*"z \\" \\n"* /a[/]\\/b/i',
-    'ip:ipv4_range("10.0.0.1", "10.0.0.9") ip:ipv6_range("::1", "::2") _time:1h offset 1d _time:>=1w',
-  ])('the text of the filter %s parses to the same', (text) => {
-    const shape = (query: string) => JSON.stringify(parseFilter(query)).replace(/"offset":\d+/g, '');
-    expect(shape(filterText(parseFilter(text)))).toBe(shape(text));
-  });
+  test.for(['word', 'a:pre*', '"x y":*"z \\" \\n"*'])(
+    'the text of the term %s parses to the same',
+    (text) => {
+      const term = parseFilter(text) as TextTerm;
+      expect(parseFilter(termText(term))).toEqual(term);
+    },
+  );
 });
 
 describe('queries for the API of VictoriaLogs', () => {

@@ -194,6 +194,12 @@ export function fieldEquals(field: string, value: string): string {
   return `${quotedName(field)}:=${/^(?:[a-z_][\w.-]*|0|-?[1-9]\d*)$/i.test(value) ? value : quote(value)}`;
 }
 
+/** Writes a word or phrase as text that parses to the same term. */
+export function termText({ field, text, isOpenStart, isOpenEnd }: TextTerm): string {
+  const name = field === undefined ? '' : `${quotedName(field)}:`;
+  return `${name}${isOpenStart ? '*' : ''}${quote(text)}${isOpenEnd ? '*' : ''}`;
+}
+
 export function quotedName(field: string): string {
   return /^[a-z_@][\w.@]*$/i.test(field) ? field : quote(field);
 }

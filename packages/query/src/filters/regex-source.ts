@@ -13,11 +13,6 @@ export function withDotAll(source: string): string {
   return source.replace(new RegExp(`${ATOM}|\\.`, 'gs'), (part) => (part === '.' ? '[\\s\\S]' : part));
 }
 
-/** Escapes the slashes that would end a /regular expression/. */
-export function withSlashesEscaped(source: string): string {
-  return source.replace(new RegExp(`${ATOM}|/`, 'gs'), (part) => (part === '/' ? '\\/' : part));
-}
-
 /**
  * Returns words of which one begins every text that a regular expression matches, or undefined if that is not plain to
  * see. A word has only characters that a partition's name may have.

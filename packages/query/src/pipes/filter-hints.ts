@@ -3,10 +3,9 @@
  * which the node runs on the stored records to decide whether the hint applies.
  */
 
-import { filterText } from '../filters/filter-text.ts';
 import { rangeOfWord } from '../filters/parse-range.ts';
 import type { Query, TextTerm } from '../filters/query.ts';
-import { quote, quotedName } from '../filters/query-reader.ts';
+import { quote, quotedName, termText } from '../filters/query-reader.ts';
 import { BUILT_IN_FIELDS } from './pipe.ts';
 
 const LEVEL =
@@ -131,7 +130,7 @@ function timeHints(term: TextTerm | Comparison, value: string): FilterHint[] {
 function levelHints(term: TextTerm | Comparison, value: string): FilterHint[] {
   if (LEVEL.test(value) || /^\d+$/.test(value)) return [UNKNOWN_SCALE];
   const message = `${value} is not a level; the levels are trace, debug, info, warn, error and fatal`;
-  return [{ message, unless: term.kind === 'text' ? filterText(term) : `_level:=${quote(value)}` }];
+  return [{ message, unless: term.kind === 'text' ? termText(term) : `_level:=${quote(value)}` }];
 }
 
 function levelFieldHints(term: TextTerm | Comparison, value: string): FilterHint[] {
@@ -150,7 +149,7 @@ function levelFieldHints(term: TextTerm | Comparison, value: string): FilterHint
 
 function textHints(term: TextTerm, context: Context): FilterHint[] {
   const { field, text } = term;
-  const unless = filterText(term);
+  const unless = termText(term);
   const escapes = String.raw`in quotes, \n, \r and \t are control characters; write \\ for a backslash`;
   if (/[\n\r\t]/.test(text)) return [{ message: escapes, unless, excuse: '*' }];
   const asText = (remedy: string): FilterHint => ({
@@ -165,7 +164,7 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
   if (name !== undefined) return [assignmentHint({ name, operator, value }, context)];
   if (/^(?:contains\w*|\w+_range)$/.test(text) && context.text.includes(`${text}(`)) {
     const message = `${text}() is not a filter; write field:(a OR b) for a list, and field:[1 TO 5] for a range`;
-    return [{ message, unless: filterText({ ...term, text: `${text}(` }) }];
+    return [{ message, unless: termText({ ...term, text: `${text}(` }) }];
   }
   const habit = [...(field === undefined ? [] : FIELD_HABITS), ...HABITS].find(([form]) => form.test(text));
   if (habit === undefined) return [];

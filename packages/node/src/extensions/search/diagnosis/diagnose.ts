@@ -17,7 +17,7 @@ import {
 } from '@mendlog/query';
 import { patternsIn, type QueryResult, type Searched } from '../procedures.ts';
 import type { QueryScope } from '../query-scope.ts';
-import type { Answer } from './answer.ts';
+import type { Answer, Inquiry } from './answer.ts';
 import { Evidence, without } from './evidence.ts';
 import { fieldWarnings } from './field-warnings.ts';
 import { missedWarnings, talliesOf, untimedWarnings, zoneWarnings } from './time-warnings.ts';
@@ -35,7 +35,7 @@ export interface Diagnosis {
   readonly mistakes: string[];
 }
 
-type Check = (evidence: Evidence, answer: Answer, partitions: readonly string[]) => Promise<string[]>;
+type Check = (inquiry: Inquiry) => Promise<string[]>;
 
 const TIME_CHECKS: readonly Check[] = [untimedWarnings, missedWarnings, zoneWarnings];
 /** The maximum number of hints about a query's filter that are checked, since each check may need a search. */
@@ -45,39 +45,34 @@ export async function diagnose(scope: QueryScope, asked: Asked, answered: Answer
   const [{ partition, cursor }, { partitions }] = [asked, answered];
   if (partitions.length === 0)
     return { warnings: ['no partition matches'], mistakes: ['no partition matches'] };
-  const evidence = new Evidence(scope, partitions);
-  const answer = await answerOf(evidence, asked, answered);
+  const answer = await answerOf(scope, asked, answered);
   if (cursor === undefined) {
-    const { warnings, mistakes } = await allWarnings(evidence, answer, TIME_CHECKS);
+    const { warnings, mistakes } = await allWarnings(answer, TIME_CHECKS);
     const names = patternsIn(partition).filter((name) => !name.endsWith('*'));
     const missing = without(names, partitions).map(
       (name) => `there is no partition ${scope.shownName(name)}`,
     );
     return { warnings: [...missing, ...warnings], mistakes: [...missing, ...mistakes] };
   }
-  if (answer.tallies.every(({ missing }) => missing > 0)) await evidence.takeSamples();
-  return { warnings: await untimedWarnings(evidence, answer), mistakes: [] };
+  if (answer.tallies.every(({ missing }) => missing > 0)) await answer.evidence.takeSamples();
+  return { warnings: await untimedWarnings(answer), mistakes: [] };
 }
 
 /** Returns only the warnings about the terms and fields of a filter, for its first page. */
 export async function diagnoseFilter(scope: QueryScope, asked: Asked, answered: Answered): Promise<string[]> {
-  const evidence = new Evidence(scope, answered.partitions);
-  return (await allWarnings(evidence, await answerOf(evidence, asked, answered), [])).warnings;
+  return (await allWarnings(await answerOf(scope, asked, answered), [])).warnings;
 }
 
-async function answerOf(evidence: Evidence, { q, cursor }: Asked, answered: Answered): Promise<Answer> {
-  const { rows, next, records } = answered;
+async function answerOf(scope: QueryScope, { q: text, cursor }: Asked, answered: Answered): Promise<Answer> {
+  const { rows, partitions, next, records } = answered;
+  const evidence = new Evidence(scope, partitions);
   const tallies = 'hits' in records ? await talliesOf(evidence, records.hits) : records.tallies;
-  return { text: q, pipeline: parsePipeline(q), rows, tallies, isPartial: (cursor ?? next) !== undefined };
+  const isPartial = (cursor ?? next) !== undefined;
+  return { evidence, text, pipeline: parsePipeline(text), rows, tallies, isPartial };
 }
 
-async function allWarnings(
-  evidence: Evidence,
-  answer: Answer,
-  further: readonly Check[],
-): Promise<Diagnosis> {
-  await evidence.takeSamples();
-  const partitions = await selectedPartitions(evidence, answer);
+async function allWarnings(answer: Answer, further: readonly Check[]): Promise<Diagnosis> {
+  await answer.evidence.takeSamples();
   const hints = new Map(
     pipelineHints(answer.text, answer.pipeline).map((hint) => [
       hint.provided === undefined ? (hint.where ?? hint.message) : hint.message,
@@ -86,16 +81,16 @@ async function allWarnings(
   );
   const pipeWarnings = fieldUse(answer.pipeline).warnings;
   const mistakes = new Set(pipeWarnings);
+  const inquiry = { ...answer, partitions: await selectedPartitions(answer), mistakes };
   const checkHint = async (hint: FilterHint): Promise<string[]> => {
-    const found = await hintWarnings(evidence, hint, partitions);
-    for (const warning of found) if (!(await isExcused(evidence, hint, partitions))) mistakes.add(warning);
+    const found = await hintWarnings(inquiry, hint);
+    for (const warning of found) if (!(await isExcused(inquiry, hint))) mistakes.add(warning);
     return found;
   };
   // The query's result is already complete, so a check that fails on the replicas must not fail the query.
   const checks = await Promise.allSettled([
     ...[...hints.values()].slice(0, HINTS_MAX).map(checkHint),
-    fieldWarnings(evidence, answer, partitions, mistakes),
-    ...further.map((check) => check(evidence, answer, partitions)),
+    ...[fieldWarnings, ...further].map((check) => check(inquiry)),
   ]);
   const failed = checks.find((check) => check.status === 'rejected');
   const warnings = [
@@ -109,22 +104,15 @@ async function allWarnings(
   return { warnings, mistakes: warnings.filter((warning) => mistakes.has(warning)) };
 }
 
-async function isExcused(
-  evidence: Evidence,
-  { excuse, proof }: FilterHint,
-  partitions: readonly string[],
-): Promise<boolean> {
+async function isExcused({ evidence, partitions }: Inquiry, { excuse, proof }: FilterHint): Promise<boolean> {
   const occurs = async (filter: string): Promise<boolean> =>
     (await evidence.find(filter, partitions, { isRecent: true })).length > 0;
   if (excuse === undefined || (proof !== undefined && (await occurs(proof)))) return false;
   return excuse === '*' || (await occurs(excuse));
 }
 
-/** The partitions that the filter does not exclude by name. */
-async function selectedPartitions(
-  { scope, partitions, samples }: Evidence,
-  { pipeline }: Answer,
-): Promise<readonly string[]> {
+async function selectedPartitions({ evidence, pipeline }: Answer): Promise<readonly string[]> {
+  const { scope, partitions, samples } = evidence;
   const operands = partitionFilter(pipeline.filter);
   const sample = [...samples.values()].find(({ frames }) => frames.ends.length > 0);
   if (operands.length === 0 || sample === undefined) return partitions;
@@ -140,11 +128,8 @@ async function selectedPartitions(
   return selected;
 }
 
-async function hintWarnings(
-  evidence: Evidence,
-  { message, where, unless, provided }: FilterHint,
-  partitions: readonly string[],
-): Promise<string[]> {
+async function hintWarnings({ evidence, partitions }: Inquiry, hint: FilterHint): Promise<string[]> {
+  const { message, where, unless, provided } = hint;
   if (where !== undefined) {
     const recent = (filter: string) => evidence.find(filter, partitions, { isRecent: true });
     const found = await recent(where);

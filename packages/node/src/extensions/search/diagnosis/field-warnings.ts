@@ -11,7 +11,7 @@ import {
   TopHits,
   unknownField,
 } from '@mendlog/query';
-import type { Answer } from './answer.ts';
+import type { Inquiry } from './answer.ts';
 import { type Evidence, without } from './evidence.ts';
 
 interface Lack extends FieldNeed {
@@ -29,14 +29,10 @@ const NAMING = '* | field_names | limit 1000';
 const COLON_HINT = ' To find text with a colon, put it in "double quotes"';
 
 /** Also adds the warnings about misspelled fields to `mistakes`. */
-export async function fieldWarnings(
-  evidence: Evidence,
-  answer: Answer,
-  partitions: readonly string[],
-  mistakes: Set<string>,
-): Promise<string[]> {
+export async function fieldWarnings(inquiry: Inquiry): Promise<string[]> {
+  const { evidence } = inquiry;
   const { window } = evidence.scope;
-  const unseen = await unseenFields(evidence, answer, partitions);
+  const unseen = await unseenFields(inquiry);
   const lacks = await Promise.all(
     unseen.slice(0, SEARCHED_FIELDS_MAX).map(async (lack): Promise<Lack> => {
       const found = await evidence.find(anyOf([lack.field]), lack.lacking, { window });
@@ -48,7 +44,7 @@ export async function fieldWarnings(
     lack.isUnknown ? 'unknown' : 'known',
   );
   const warnings = await Promise.all([
-    unknownWarnings(evidence, unknown, answer, mistakes),
+    unknownWarnings(inquiry, unknown),
     ...known.map((lack) => lackWarnings(evidence, lack)),
   ]);
   return warnings.flat();
@@ -58,11 +54,7 @@ export async function fieldWarnings(
  * Returns the query's fields that some partition needs, but that neither the result nor that partition's sample
  * contains.
  */
-async function unseenFields(
-  evidence: Evidence,
-  { pipeline, rows, tallies }: Answer,
-  partitions: readonly string[],
-): Promise<Lack[]> {
+async function unseenFields({ evidence, pipeline, rows, tallies, partitions }: Inquiry): Promise<Lack[]> {
   const names = new Set(tallies.map(({ partition }) => partition));
   const matching = partitions.filter((partition) => names.has(evidence.scope.shownName(partition)));
   const proven = provenFields(pipeline, rows);
@@ -96,12 +88,8 @@ async function lackWarnings(
   return [`no record of ${evidence.list(affected)} in this time range has a field ${fields.join(' or ')}`];
 }
 
-async function unknownWarnings(
-  evidence: Evidence,
-  unknown: readonly Lack[],
-  { text, pipeline }: Answer,
-  mistakes: Set<string>,
-): Promise<string[]> {
+async function unknownWarnings(inquiry: Inquiry, unknown: readonly Lack[]): Promise<string[]> {
+  const { evidence, text, pipeline, mistakes } = inquiry;
   if (unknown.length === 0) return [];
   const { scope } = evidence;
   const page = new TopHits({ kind: 'hits', window: scope.window, limit: NAMING_RECORDS });

@@ -16,7 +16,7 @@ import {
   timeZoneNamed,
   zoneWarning,
 } from '@mendlog/query';
-import type { Answer } from './answer.ts';
+import type { Answer, Inquiry } from './answer.ts';
 import type { Evidence } from './evidence.ts';
 
 const UNTIMED = '_time_fallback:*';
@@ -46,10 +46,7 @@ export async function talliesOf(evidence: Evidence, hits: readonly Hit[]): Promi
 }
 
 /** Warns if records in the result use their write time because they have no readable time of their own. */
-export async function untimedWarnings(
-  evidence: Evidence,
-  { pipeline, tallies, isPartial }: Answer,
-): Promise<string[]> {
+export async function untimedWarnings({ evidence, pipeline, tallies, isPartial }: Answer): Promise<string[]> {
   const sum = (kind: Exclude<keyof TimeTally, 'partition'>) =>
     tallies.reduce((all, one) => all + one[kind], 0);
   const [stated, unreadable] = [sum('stated'), sum('unreadable')];
@@ -73,11 +70,8 @@ export async function untimedWarnings(
  * Warns if the time range may miss records that have no time of their own and were written after its end. A line is
  * written after its event, so only the end of a range can cut it off.
  */
-export async function missedWarnings(
-  evidence: Evidence,
-  { text, pipeline, tallies }: Answer,
-  partitions: readonly string[],
-): Promise<string[]> {
+export async function missedWarnings(inquiry: Inquiry): Promise<string[]> {
+  const { evidence, text, pipeline, tallies, partitions } = inquiry;
   const terms = termsOn('_time', termsIn(pipeline));
   const nowMs = evidence.scope.nowMs;
   const endMs = Math.min(evidence.scope.window.toMs, ...terms.map((term) => endOf(term, nowMs)));
@@ -115,7 +109,7 @@ function completed(start: string, rest: string): number {
   return Date.parse(start + rest.slice(start.length)) || Date.parse(start) || Infinity;
 }
 
-export async function zoneWarnings(evidence: Evidence): Promise<string[]> {
+export async function zoneWarnings({ evidence }: Answer): Promise<string[]> {
   const { scope, samples, partitions } = evidence;
   const [warnings, unsettled]: [string[], string[]] = [[], []];
   for (const { frames } of partitions.flatMap((partition) => samples.get(partition) ?? [])) {

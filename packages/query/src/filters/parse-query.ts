@@ -104,7 +104,9 @@ class Parser {
     const interval = field === '_time' ? parseInterval(reader, field) : undefined;
     if (interval !== undefined) return this.#timeTerm(interval, start);
     const { or, and, notValue } = this.#operators;
-    if (field !== undefined && reader.take(notValue)) return this.#negated(field, depth + 1);
+    // `field:!=""` asks for a value, so unlike `NOT field:=""` it does not match a missing field.
+    if (field !== undefined && reader.take(notValue))
+      return not(reader.take(/=\s*""/y) ? hasValue(field, '') : this.#unary(field, depth + 1));
     if (reader.take(/\(/y)) {
       const query = this.or(field, depth + 1);
       if (reader.peek(/\|/y))
@@ -125,13 +127,6 @@ class Parser {
     if (form !== undefined) return form;
     const term = this.#term(field, start);
     return field === '_time' ? this.#timeTerm(term, start) : term;
-  }
-
-  /** Parses what follows `field:!`. */
-  #negated(field: string, depth: number): Query {
-    // `field:!=""` asks for a value, so unlike `NOT field:=""` it does not match a missing field.
-    if (this.#reader.take(/=\s*""/y)) return not(hasValue(field, ''));
-    return not(this.#unary(field, depth));
   }
 
   #timeTerm(term: Query, start: number): Query {

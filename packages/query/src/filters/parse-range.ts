@@ -1,7 +1,7 @@
 /** Parses the values that stand for a range: `5xx`, `10.0.0.0/8`, `ipv4_range(…)` and `_time:5m`. */
 
 import { amountOf, DURATION } from './amounts.ts';
-import { type Query, queryError, type RangeTerm } from './query.ts';
+import { joined, type Query, queryError, type RangeTerm } from './query.ts';
 import { type QueryReader, TERM_END, unquote } from './query-reader.ts';
 
 const AGE = new RegExp(String.raw`([<>]=?)?\s*("?)(${DURATION})\2${TERM_END}`, 'y');
@@ -24,10 +24,7 @@ export function parseRange(reader: QueryReader, field: string | undefined): Quer
   if (range === undefined) return undefined;
   reader.take(WORD);
   // Also match the literal text, because some logs have values such as `5xx`.
-  return {
-    kind: 'or',
-    operands: [range, { kind: 'text', field, text, isOpenStart: false, isOpenEnd: false }],
-  };
+  return joined('or', [range, { kind: 'text', field, text, isOpenStart: false, isOpenEnd: false }]);
 }
 
 export function rangeOfWord(field: string, word: string): RangeTerm | undefined {

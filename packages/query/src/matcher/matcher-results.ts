@@ -3,7 +3,7 @@
 import { MendlogError, type RequiredTokens, type TimeWindow } from '@mendlog/core';
 import { queryError } from '../filters/query.ts';
 import type { QueryRow } from '../pipes/pipe.ts';
-import { type Collected, NO_TIME, type SearchGoal } from '../search/collector.ts';
+import { NO_TIME, type SearchGoal } from '../search/collector.ts';
 import type { BlockSummary, ColumnMatches, QueryRows } from './compiled-query.ts';
 import type { Matches } from './matches.ts';
 
@@ -94,7 +94,7 @@ export function unpackFrames(result: Uint8Array): ColumnMatches['rebuilt'] | und
   return next && framesOf(next);
 }
 
-export function unpackScan(result: Uint8Array, goal: SearchGoal): ColumnMatches | undefined {
+export function unpackScan(result: Uint8Array, { kind }: SearchGoal): ColumnMatches | undefined {
   const next = sectionsOf(result);
   if (next === undefined) return undefined;
   const outcomes = numbersOf(next());
@@ -104,11 +104,9 @@ export function unpackScan(result: Uint8Array, goal: SearchGoal): ColumnMatches 
     for (let left = 2 * (outcomes[at++] as number); left > 0; left--) extents.push(outcomes[at++] as number);
     wanted.push(extents);
   }
-  return { wanted, rebuilt: framesOf(next), collected: collectedOf(goal, next()) };
-}
-
-function collectedOf({ kind }: SearchGoal, section: Uint8Array): Collected {
-  return kind === 'hits' ? { kind, hits: [] } : { kind, partial: section.length > 0 ? section : undefined };
+  const [rebuilt, section] = [framesOf(next), next()];
+  const partial = section.length > 0 ? section : undefined;
+  return { wanted, rebuilt, collected: kind === 'hits' ? { kind, hits: [] } : { kind, partial } };
 }
 
 /** Returns a function that takes the next section, or undefined for a corrupt block. */

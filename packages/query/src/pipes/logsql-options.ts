@@ -23,10 +23,6 @@ interface Steps {
   readonly offsetMs: number;
 }
 
-export interface ParsedOptions extends Omit<LogsqlOptions, 'filters'> {
-  readonly filters: readonly Query[];
-}
-
 export function logsqlOptions({ now, filters = [], steps }: LogsqlOptions = {}): string {
   const options = [
     'dialect=logsql',
@@ -38,8 +34,11 @@ export function logsqlOptions({ now, filters = [], steps }: LogsqlOptions = {}):
   return `options(${options.join(', ')}) `;
 }
 
-/** Reads the options, if the query has any, and sets the reader's dialect and the options of its subqueries. */
-export function parseOptions(reader: PipeReader): ParsedOptions | undefined {
+/**
+ * Reads the options, if the query has any, and sets the reader's dialect and the options of its subqueries. Returns a
+ * function that applies them to the rest of the query. Both throw BAD_REQUEST.
+ */
+export function parseOptions(reader: PipeReader): ((written: Pipeline) => Pipeline) | undefined {
   if (!reader.take(/options\(dialect=logsql/y)) return undefined;
   reader.isLogsql = true;
   const now = reader.take(/, now=(\d{1,14}|live)/y)?.[1];
@@ -54,23 +53,16 @@ export function parseOptions(reader: PipeReader): ParsedOptions | undefined {
   reader.subqueryOptions = `${reader.text.slice(0, reader.next())}) `;
   const [, step, offset] = reader.take(/, step=([1-9]\d{0,13}) offset (-?\d{1,14})/y) ?? [];
   reader.expect(/\)/y, 'a closing parenthesis');
-  return {
-    now: now === undefined || now === 'live' ? now : Number(now),
-    filters,
-    steps: step === undefined ? undefined : { stepMs: Number(step), offsetMs: Number(offset) },
+  const steps = { stepMs: Number(step), offsetMs: Number(offset) };
+  return ({ filter, pipes }) => {
+    const pipeline: Pipeline = {
+      filter: joined('and', [filter, ...filters]),
+      pipes: step === undefined ? pipes : pipes.flatMap((pipe) => inEachStep(pipe, steps)),
+      isLogsql: true,
+    };
+    if (now !== 'live') return now === undefined ? pipeline : { ...pipeline, nowMs: Number(now) };
+    return mapAllTerms(pipeline, (term) => (isAge(term) && term.low === 0 ? ALL_RECORDS : term));
   };
-}
-
-/** Throws BAD_REQUEST. */
-export function withOptions({ filter, pipes }: Pipeline, { now, filters, steps }: ParsedOptions): Pipeline {
-  const pipeline: Pipeline = {
-    filter: joined('and', [filter, ...filters]),
-    pipes: steps === undefined ? pipes : pipes.flatMap((pipe) => inEachStep(pipe, steps)),
-    isLogsql: true,
-    ...(typeof now === 'number' && { nowMs: now }),
-  };
-  if (now !== 'live') return pipeline;
-  return mapAllTerms(pipeline, (term) => (isAge(term) && term.low === 0 ? ALL_RECORDS : term));
 }
 
 function inEachStep(pipe: Pipe, { stepMs: step, offsetMs: offset }: Steps): Pipe[] {

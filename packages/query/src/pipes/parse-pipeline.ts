@@ -3,7 +3,7 @@
 import { lruCache } from '@mendlog/core';
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.ts';
 import type { ReaderOptions } from '../filters/query-reader.ts';
-import { parseOptions, withOptions } from './logsql-options.ts';
+import { parseOptions } from './logsql-options.ts';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.ts';
 import { parseMath } from './parse-math.ts';
 import { parseFormat, parseReplace } from './parse-rewrite.ts';
@@ -130,13 +130,13 @@ class PipelineReader extends PipeReader {
   }
 }
 
-function parse(text: string, readerOptions: ReaderOptions = {}): Parsed {
+function parse(text: string, options: ReaderOptions = {}): Parsed {
   const { lengthMax, regexesMax, termsMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
-  const reader = new PipelineReader(text, readerOptions);
-  const options = reader.isLogsql ? undefined : parseOptions(reader);
+  const reader = new PipelineReader(text, options);
+  const withOptions = reader.isLogsql ? undefined : parseOptions(reader);
   const { pipeline: written, ...places } = reader.pipeline();
-  const pipeline = options === undefined ? written : withOptions(written, options);
+  const pipeline = withOptions?.(written) ?? written;
   if (reader.peek(/\)/y)) reader.fail('this parenthesis was not opened');
   const excessWord = reader.peek(/[a-z_]+/iy)?.[0];
   reader.expect(

@@ -29,6 +29,8 @@ interface ContextPage {
   readonly returned: number;
 }
 
+type SourcedPage = ContextPage & { readonly sources: LineSources };
+
 interface Line {
   readonly partition: string;
   readonly frame: Uint8Array;
@@ -56,7 +58,7 @@ export async function contextRows(
   const sources = new LineSources(scope, page.context.by);
   const shown = new Map<string, ShownLine>();
   let [used, bytes] = [0, 0];
-  for await (const around of linesOfHits(scope, page, sources)) {
+  for await (const around of linesOfHits(scope, { ...page, sources })) {
     const added: ShownLine[] = [];
     for (const { frame, ...line } of around.filter((one) => !shown.has(keyOf(one)))) {
       await scope.pace();
@@ -83,21 +85,12 @@ function keyOf({ partition, version }: Pick<Line, 'partition' | 'version'>): str
   return `${partition} ${formatVersion(version)}`;
 }
 
-async function* linesOfHits(
-  scope: QueryScope,
-  page: ContextPage,
-  sources: LineSources,
-): AsyncGenerator<Line[]> {
+async function* linesOfHits(scope: QueryScope, page: SourcedPage): AsyncGenerator<Line[]> {
   for (const hits of chunksOf(page.hits, CONCURRENT_MATCHES))
-    yield* await Promise.all(hits.map((hit) => linesAround(scope, page, hit, sources)));
+    yield* await Promise.all(hits.map((hit) => linesAround(scope, page, hit)));
 }
 
-async function linesAround(
-  scope: QueryScope,
-  page: ContextPage,
-  hit: Hit,
-  sources: LineSources,
-): Promise<Line[]> {
+async function linesAround(scope: QueryScope, { sources, ...page }: SourcedPage, hit: Hit): Promise<Line[]> {
   const select = sources.selectorFor(hit);
   const { before, after } = page.context;
   const { partition } = hit;
@@ -123,36 +116,22 @@ async function linesAround(
   const { positions, timesMs, nanos } = page.compiled
     .on(scope.shownName(partition), scope.readingOf(partition))
     .match(packItems(partition, frames), { window: scope.window });
-  const versions = frames.map(frameVersion);
+  const [versions, matches] = [frames.map(frameVersion), new Set(positions)];
+  const lines = frames.map((frame, at): Line => {
+    const [version, previous] = [frameVersion(frame), versions[at - 1]];
+    return { partition, frame, version, previous, isMatch: matches.has(at) };
+  });
   const isWanted = frames.map(() => false);
   const markAround = (at: number, value: boolean) =>
     isWanted.fill(value, Math.max(0, at - before), at + after + 1);
   markAround(earlier.length, true);
   for (const [i, at] of positions.entries()) {
-    const position = {
-      partition,
-      version: versions[at] ?? hit.version,
-      eventTimeMs: timesMs[i] ?? 0,
-      nanos: nanos[i],
-    };
+    const position = { ...(lines[at] ?? hit), eventTimeMs: timesMs[i] ?? 0, nanos: nanos[i] };
     if (page.after !== undefined && compareHits(position, page.after) <= 0) markAround(at, false);
   }
-  sources.check(
-    partition,
-    frames.filter((_, at) => isWanted[at]),
-  );
-  const matches = new Set(positions);
-  return frames.flatMap((frame, at) =>
-    isWanted[at]
-      ? {
-          partition,
-          frame,
-          version: frameVersion(frame),
-          previous: versions[at - 1],
-          isMatch: matches.has(at),
-        }
-      : [],
-  );
+  const wanted = lines.filter((_, at) => isWanted[at]);
+  sources.check(partition, wanted);
+  return wanted;
 }
 
 function inGroups(lines: ShownLine[]): QueryRow[] {

@@ -54,9 +54,9 @@ export class LineSources {
   }
 
   /** Warns if `stream_context` has no `by` fields and the lines around one match come from several sources. */
-  check(partition: string, frames: readonly Uint8Array[]): void {
+  check(partition: string, lines: readonly Pick<Hit, 'frame'>[]): void {
     if (this.#by.length > 0 || this.warnings.size > 0) return;
-    const seen = new Map<string, string>();
+    const [seen, frames] = [new Map<string, string>(), lines.map(({ frame }) => frame)];
     for (const [name, value] of this.#sourcesOf(partition, frames).flatMap(Object.entries)) {
       if ((seen.get(name) ?? `${value}`) !== `${value}` && this.warnings.size === 0)
         this.warnings.add(

@@ -19,22 +19,18 @@ export class PartitionReadings {
   }
 
   /**
-   * Fixes a partition's settings, unless they are fixed already. Takes the newest of this node's catalog entry and the
+   * Returns a partition's settings, which the first call fixes. It takes the newest of this node's catalog entry and the
    * replicas' entries, since this node may have missed a change.
    */
-  fix(partition: string, ofReplicas: readonly (CatalogEntry | undefined)[]): void {
-    if (this.#readings.has(partition)) return;
-    const entries = [this.#catalog.entry(partition), ...ofReplicas].filter((entry) => entry !== undefined);
-    this.#readings.set(partition, entries.length === 0 ? {} : entries.reduce(mergeEntries).options);
-  }
-
-  of(partition: string): ReadingOptions {
-    this.fix(partition, []);
-    return this.#readings.get(partition) ?? {};
+  fix(partition: string, ofReplicas: readonly (CatalogEntry | undefined)[] = []): ReadingOptions {
+    return this.#readings.getOrInsertComputed(partition, () => {
+      const entries = [this.#catalog.entry(partition), ...ofReplicas].filter((entry) => entry !== undefined);
+      return entries.length === 0 ? {} : entries.reduce(mergeEntries).options;
+    });
   }
 
   /** Returns the partition's compiled time zone and log format. Throws BAD_REQUEST if they are invalid. */
   compiled(partition: string): Reading {
-    return this.#compiled.getOrInsertComputed(partition, () => readingOf(this.of(partition)));
+    return this.#compiled.getOrInsertComputed(partition, () => readingOf(this.fix(partition)));
   }
 }

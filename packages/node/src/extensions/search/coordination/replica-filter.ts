@@ -16,7 +16,6 @@ import {
   type SearchSteps,
   scanColumns,
   splitBlocks,
-  withTimesOf,
 } from '@mendlog/query';
 import type { Uses } from '../../../replica/extension-host.ts';
 import type { ScanHelper, ScanResult } from '../scan-helper.ts';
@@ -119,17 +118,6 @@ export class ReplicaFilter {
       plan,
       durationMs: Math.min(PEER_REQUEST_MS, readTimeoutMs / 4),
     });
-  }
-
-  /** Returns the compressed ranges of a span, or none unless this node's records match the span's digest. */
-  rangesOf(
-    { partition, compiled }: PartitionSearch,
-    { index, digest }: { index: number; digest: Uint8Array },
-  ): CompressedRange[] {
-    return withTimesOf(
-      compiled,
-      this.#options.store.compressedRanges(partition, { level: 1, index, digest }, compiled.requiredTokens()),
-    );
   }
 
   /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */

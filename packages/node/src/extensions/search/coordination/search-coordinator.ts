@@ -26,8 +26,8 @@ const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descendin
 export class SearchCoordinator {
   readonly replicaFilter: ReplicaFilter;
   readonly #parts: SearchParts;
+  hasSearched = false;
   #running = 0;
-  #hasSearched = false;
 
   constructor(options: Omit<SearchParts, 'replicaFilter' | 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
     this.replicaFilter = new ReplicaFilter(options);
@@ -40,10 +40,6 @@ export class SearchCoordinator {
       segmentTimes: new EventTimeCache(LIMITS.searchTimesCachedMax),
       requestsMax: () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running),
     };
-  }
-
-  get hasSearched(): boolean {
-    return this.#hasSearched;
   }
 
   /**
@@ -100,7 +96,7 @@ export class SearchCoordinator {
   async search(request: SearchRequest, partitionsOf: () => Promise<readonly string[]>): Promise<string[]> {
     const { runtime, metrics, pacer } = this.#parts;
     const startedMs = runtime.now();
-    this.#hasSearched = true;
+    this.hasSearched = true;
     this.#running++;
     try {
       const run = new SearchRun(this.#parts, request);

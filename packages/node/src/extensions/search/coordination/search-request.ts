@@ -20,6 +20,6 @@ export interface SearchRequest {
 }
 
 export function detectionOn(partition: string, { options, readings, shownName }: SearchRequest): Detection {
-  const { timeZone, logFormat } = readings.of(partition);
+  const { timeZone, logFormat } = readings.fix(partition);
   return { name: shownName(partition), partitionZone: timeZone, ...(logFormat && { logFormat }), ...options };
 }

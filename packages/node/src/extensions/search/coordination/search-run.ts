@@ -23,12 +23,12 @@ import {
   ALL_COUNTERS,
   allRows,
   type CompressedRange,
+  concat,
   forEachConcurrently,
   framePutKey,
   type IndexRange,
   isSerialPartition,
   LIMITS,
-  packItems,
   ROW_BYTES,
   rowCount,
   rowIndexOf,
@@ -49,6 +49,7 @@ import {
   planQuery,
   TopHits,
   wantsOldestFirst,
+  withTimesOf,
 } from '@mendlog/query';
 import { FilterDispatch } from './filter-dispatch.ts';
 import { MergedReads } from './merged-reads.ts';
@@ -354,19 +355,22 @@ export class SearchRun {
   /** Filters the compressed ranges of one partition's spans on this node, and leaves the rest in `span.rest`. */
   async #scanTogether(spans: readonly Span[]): Promise<void> {
     const { query, collector, caller } = this.#request;
-    const { replicaFilter, spanTimes } = this.#parts;
+    const { store, replicaFilter, spanTimes } = this.#parts;
     const wanted = spans.filter(isAgreed).filter((span) => span.isHeldHere && collector.wants(span));
     if (wanted[0] === undefined) return;
     await replicaFilter.pace(caller);
     const { partition } = wanted[0];
-    const search = {
-      partition,
-      collector,
-      compiled: this.#compiledFor(partition),
-      query,
-      detection: detectionOn(partition, this.#request),
-    };
-    const ranges = wanted.map((span) => replicaFilter.rangesOf(search, span).reverse());
+    const [compiled, detection] = [this.#compiledFor(partition), detectionOn(partition, this.#request)];
+    const search = { partition, collector, compiled, query, detection };
+    // A span has no ranges unless this node's records match its digest.
+    const ranges = wanted.map(({ index, digest }) => {
+      const stored = store.compressedRanges(
+        partition,
+        { level: 1, index, digest },
+        compiled.requiredTokens(),
+      );
+      return withTimesOf(compiled, stored).reverse();
+    });
     const inOrder = wantsOldestFirst(collector.goal) ? ranges.flat().reverse() : ranges.flat();
     const filtered = new Set(await replicaFilter.filterRanges(search, inOrder, caller));
     for (const [i, span] of wanted.entries()) {
@@ -436,11 +440,7 @@ export class SearchRun {
     if (!segments.every(isAgreed) || segments.some(({ exactTimes }) => exactTimes === undefined)) return;
     // The digest is summed here, because the span may have changed since its own row was read.
     const digest = new Uint8Array(ROW_BYTES);
-    const rows = packItems(
-      '',
-      segments.map((segment) => segment.digest),
-    );
-    kernel.sumRows(rows.bytes, digest);
+    kernel.sumRows(concat(...segments.map((segment) => segment.digest)), digest);
     const times = segments.reduce((all, { exactTimes = ALL_TIME }) => joinTimes(all, exactTimes), NO_TIME);
     spanTimes.set(digest, times, zone);
   }

@@ -11,7 +11,7 @@ import { mediaTypeOf, readJsonBytes, unsupported } from '../../../api/http/reque
 import { refuse, sendJson } from '../../../api/http/rest-responses.ts';
 import type { SendError, Subtree } from '../../../api/http/routes.ts';
 import { search } from '../procedures.ts';
-import { Parameters } from './parameters.ts';
+import { invalid, Parameters } from './parameters.ts';
 import { removedAmong } from './removed.ts';
 import { LogsqlRequest } from './request.ts';
 import { sendRows } from './rows.ts';
@@ -84,10 +84,7 @@ export const LOGSQL_API: Subtree = {
 /** To ignore a tenant would show its users the logs of all. */
 function expectNoTenant({ headers: { accountid, projectid } }: Exchange['request']): void {
   if ([accountid, projectid].some((id) => id && id !== '0'))
-    throw new MendlogError(
-      'BAD_REQUEST',
-      'AccountID and ProjectID must be 0; give each tenant a token with a prefix',
-    );
+    throw invalid('AccountID and ProjectID must be 0; give each tenant a token with a prefix');
 }
 
 async function formOf({ request, intake }: Exchange): Promise<URLSearchParams> {

@@ -118,6 +118,11 @@ export function queryError(offset: number, problem: string): MendlogError {
   });
 }
 
+/** The parts of a filter that every match must pass. */
+export function requiredParts(filter: Query): Query[] {
+  return filter.kind === 'and' ? filter.operands.flatMap(requiredParts) : [filter];
+}
+
 /** The terms and negations of a query, in order. */
 export function partsOf(query: Query): Query[] {
   if (query.kind === 'not') return [query, ...partsOf(query.operand)];

@@ -1,6 +1,6 @@
 /** Finds the fields that a query expects, so that it can warn about partitions whose records lack them. */
 
-import { partsOf, type Query } from '../filters/query.ts';
+import { partsOf, type Query, requiredParts } from '../filters/query.ts';
 import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.ts';
 import { fieldUse, filtersOf, inputsOf, requiredFields } from './pipeline-fields.ts';
 
@@ -44,10 +44,9 @@ export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
 
 /** The parts of a filter that test nothing but `_partition`. */
 export function partitionFilter(filter: Query): Query[] {
-  if (filter.kind === 'and') return filter.operands.flatMap(partitionFilter);
   const isOwnTest = (part: Query) =>
     part.kind === 'not' || ('field' in part && part.field === '_partition' && part.kind !== 'subquery');
-  return partsOf(filter).every(isOwnTest) ? [filter] : [];
+  return requiredParts(filter).filter((required) => partsOf(required).every(isOwnTest));
 }
 
 function isOwn(field: string): boolean {

@@ -1,7 +1,7 @@
 /** Which fields a query reads, and which it returns. */
 
 import { similarName } from '@mendlog/core';
-import { ALL_RECORDS, partsOf, type Query } from '../filters/query.ts';
+import { ALL_RECORDS, partsOf, type Query, requiredParts } from '../filters/query.ts';
 import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe.ts';
 
 export interface FieldUse {
@@ -127,8 +127,7 @@ export function provenFields({ filter, pipes }: Pipeline, rows: readonly QueryRo
 }
 
 export function requiredFields(filter: Query): string[] {
-  if (filter.kind === 'and') return filter.operands.flatMap(requiredFields);
-  return 'field' in filter ? fieldsIn(filter) : [];
+  return requiredParts(filter).flatMap((part) => ('field' in part ? fieldsIn(part) : []));
 }
 
 /** The terms of all filters and conditions in a query. */

@@ -1,7 +1,7 @@
 /** Decides how a query runs: as pages of records in time order, or as one aggregate over all of them. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import type { Query } from '../filters/query.ts';
+import { joined } from '../filters/query.ts';
 import { type TimeZone, timeZoneNamed } from '../search/time-zone.ts';
 import { parsePipeline } from './parse-pipeline.ts';
 import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.ts';
@@ -126,8 +126,7 @@ function planMatches({ filter, pipes }: Pipeline, { timeZone, limit = NO_LIMIT }
 function withFiltersJoined({ filter, pipes }: Pipeline): Pipeline {
   const [first, ...rest] = pipes;
   if (first?.kind !== 'filter') return { filter, pipes };
-  const both: Query = { kind: 'and', operands: [filter, first.filter] };
-  return withFiltersJoined({ filter: both, pipes: rest });
+  return withFiltersJoined({ filter: joined('and', [filter, first.filter]), pipes: rest });
 }
 
 /** Merges each `limit` into the sort before it, so that the sort keeps only that many rows. */

@@ -1,7 +1,7 @@
 /** The parts of a query that depend on when it runs and on its time range: `_time:5m` and `rate()`. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { joined, type Operator, type Query, type RangeTerm } from '../filters/query.ts';
+import { joined, type Operator, type Query, type RangeTerm, requiredParts } from '../filters/query.ts';
 import { timeBound } from '../filters/time-periods.ts';
 import { type MathStep, mapAllTerms, type Pipe, type Pipeline } from './pipe.ts';
 import { termsIn } from './pipeline-fields.ts';
@@ -25,7 +25,7 @@ export function withTimes(pipeline: Pipeline, nowMs: number): Pipeline {
 
 /** Narrows a window to the ages that every match must have. */
 export function windowOfAges(filter: Query, window: TimeWindow, nowMs: number): TimeWindow {
-  return requiredTerms(filter)
+  return requiredParts(filter)
     .filter(isAge)
     .map(({ low, high }) => ({ fromMs: nowMs - high, toMs: nowMs - low }))
     .reduce(overlap, window);
@@ -33,7 +33,7 @@ export function windowOfAges(filter: Query, window: TimeWindow, nowMs: number): 
 
 /** The time range that both the window and the filter's dates allow. One that has only a start ends now. */
 export function periodOf(filter: Query, window: TimeWindow, nowMs: number): TimeWindow {
-  const { fromMs, toMs } = requiredTerms(filter).flatMap(statedWindow).reduce(overlap, window);
+  const { fromMs, toMs } = requiredParts(filter).flatMap(statedWindow).reduce(overlap, window);
   if (toMs >= Number.MAX_SAFE_INTEGER) return { fromMs, toMs: fromMs > 0 ? nowMs : toMs };
   // An inclusive end such as 23:59:59.999 completes its second.
   return { fromMs, toMs: (toMs - fromMs) % 1000 === 999 && toMs % 1000 === 999 ? toMs + 1 : toMs };
@@ -47,10 +47,6 @@ function statedWindow(term: Query): TimeWindow[] {
   return [
     term.operator.startsWith('>') ? { fromMs: timeMs, toMs: Infinity } : { fromMs: -Infinity, toMs: timeMs },
   ];
-}
-
-function requiredTerms(filter: Query): Query[] {
-  return filter.kind === 'and' ? filter.operands.flatMap(requiredTerms) : [filter];
 }
 
 function overlap(a: TimeWindow, b: TimeWindow): TimeWindow {

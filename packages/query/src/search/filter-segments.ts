@@ -91,11 +91,8 @@ export function* filterSegments(
   const outcomes: SegmentOutcome[] = [];
   for (const { partition, detection, segments } of parts) {
     const scanner = ports.scannerFor({ query, detection: { ...detection, lists } });
-    const done = yield* filterPart(
-      { ...ports, scanner },
-      { partition, compiled: planOn(ports.plan, detection), collector },
-      segments,
-    );
+    const search = { partition, compiled: planOn(ports.plan, detection), collector };
+    const done = yield* filterPart({ ...ports, scanner }, search, segments);
     outcomes.push(...done);
     if (done.length < segments.length || ports.isTimeUp()) break;
     // Yield here, because a part whose blocks were all skipped has not yielded yet.

@@ -35,20 +35,18 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
       },
     });
   };
-  const asToken = async <Input extends Searched, Result>(
-    input: Input,
-    run: (input: Input) => Result | Promise<Result>,
-  ): Promise<Result> => {
-    // A query can filter and group by `_partition`, so the node has to omit the prefix itself.
-    const omitted = withPrefix(input.prefix ?? '');
-    const own = { ...input, partition: readable(input.partition), ...(omitted && { prefix: omitted }) };
-    const result = await Promise.resolve(run(own)).catch(rethrow);
-    // The token may have expired or been revoked during a long search.
-    expectServed?.();
-    return result;
-  };
-  return {
-    rows: (input, caller) => asToken(input, (own) => handlers.rows(own, caller)),
-    records: (input, caller) => asToken(input, (own) => handlers.records(own, caller)),
-  };
+  const asToken =
+    <Input extends Searched, Caller, Result>(
+      run: (input: Input, caller: Caller) => Result | Promise<Result>,
+    ) =>
+    async (input: Input, caller: Caller): Promise<Result> => {
+      // A query can filter and group by `_partition`, so the node has to omit the prefix itself.
+      const omitted = withPrefix(input.prefix ?? '');
+      const own = { ...input, partition: readable(input.partition), ...(omitted && { prefix: omitted }) };
+      const result = await Promise.resolve(run(own, caller)).catch(rethrow);
+      // The token may have expired or been revoked during a long search.
+      expectServed?.();
+      return result;
+    };
+  return { rows: asToken(handlers.rows), records: asToken(handlers.records) };
 }

@@ -41,21 +41,15 @@ const CURSOR = /^(\d{1,10})(?:\.(\d{1,14}))?~(.*)$/;
 export async function runQuery(called: QueryScope, given: QueryInput): Promise<QueryResult> {
   const input = { ...given, q: withTimesIn(given.timeZone, given.q) };
   const { q, cursor, timeZone, limit } = input;
-  const firstPageMs = Number(CURSOR.exec(cursor ?? '')?.[2] ?? called.nowMs);
+  // Later pages and subqueries run at the time of the first page.
+  const first = { ...called, nowMs: Number(CURSOR.exec(cursor ?? '')?.[2] ?? called.nowMs) };
   // A subquery has the partitions, time range and permissions of its query.
   const inner: QueryResult[] = [];
   for (const text of subqueriesIn(parsePipeline(q)))
-    inner.push(
-      await runQuery({ ...called, nowMs: firstPageMs }, { q: text, partition: given.partition, timeZone }),
-    );
+    inner.push(await runQuery(first, { q: text, partition: given.partition, timeZone }));
   const listed = inner.length > 0 && { lists: inner.map(({ rows }) => subqueryValues(rows)) };
-  const { window, nowMs, ...plan } = planOnCoordinator(q, {
-    ...listed,
-    timeZone,
-    limit,
-    window: called.window,
-    nowMs: firstPageMs,
-  });
+  const planOptions = { ...listed, timeZone, limit, window: first.window, nowMs: first.nowMs };
+  const { window, nowMs, ...plan } = planOnCoordinator(q, planOptions);
   const scope: QueryScope = {
     ...called,
     window,

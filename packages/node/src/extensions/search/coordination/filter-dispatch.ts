@@ -152,8 +152,7 @@ export class FilterDispatch {
 
   async #send(node: string, request: FilterRequest, options: CallOptions): Promise<FilterResponse> {
     const { peers, replicaFilter } = this.#parts;
-    if (node === peers.self)
-      return await replicaFilter.filter(request, this.#request.caller, { plan: this.#plan });
+    if (node === peers.self) return await replicaFilter.filter(request, this.#request.caller, this.#plan);
     const { peer } = peers.connectionTo(node).call;
     const response = await peer.filterParts.query({ ...request, rules: SEARCH_RULES }, options);
     if (response.rules === SEARCH_RULES) return response;

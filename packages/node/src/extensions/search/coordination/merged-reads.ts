@@ -113,11 +113,8 @@ export class MergedReads {
       const { frames = [], next, isKnown = false } = outcome ?? {};
       if (isKnown) this.known.add(partition);
       await replicaFilter.turn(caller);
-      const isListed = this.listed.has(partition);
-      this.#collect(
-        partition,
-        isListed ? frames.filter((frame) => framePutKey(frame) === undefined) : frames,
-      );
+      const isUnlisted = (frame: Uint8Array): boolean => framePutKey(frame) === undefined;
+      this.#collect(partition, this.listed.has(partition) ? frames.filter(isUnlisted) : frames);
       scan.range = next && { ...scan.range, to: next };
     }
   }

@@ -93,7 +93,8 @@ export class ReplicaFilter {
   filter(
     request: FilterRequest,
     caller: Caller,
-    { plan, durationMs = LOCAL_REQUEST_MS }: { readonly plan: CompiledPlan; readonly durationMs?: number },
+    plan: CompiledPlan,
+    durationMs = LOCAL_REQUEST_MS,
   ): Promise<FilterResponse> {
     const { runtime, store } = this.#options;
     const endMs = runtime.now() + durationMs;
@@ -114,10 +115,7 @@ export class ReplicaFilter {
     // Compiling the values of subqueries can take a slice, and must not use up the request's time.
     await this.turn(caller);
     const plan = matcher.compilePlan(planQuery(query, { ...parts[0]?.detection, lists }));
-    return await this.filter(request, caller, {
-      plan,
-      durationMs: Math.min(PEER_REQUEST_MS, readTimeoutMs / 4),
-    });
+    return await this.filter(request, caller, plan, Math.min(PEER_REQUEST_MS, readTimeoutMs / 4));
   }
 
   /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */

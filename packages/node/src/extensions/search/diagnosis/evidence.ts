@@ -99,6 +99,7 @@ export class Evidence {
   /** Returns the partitions that contain a match of the filter. Rejects with the errors of a search. */
   async find(filter: string, partitions: readonly string[], options: FindOptions = {}): Promise<string[]> {
     const { scope, samples } = this;
+    const { matcher, shownName } = scope;
     const { window = ALL_TIME, isRecent = false } = options;
     const depth = isRecent ? Math.ceil(RECENT_RECORDS / samples.size) : Infinity;
     const found = new Set(await this.sampled(filter, partitions, window));
@@ -113,11 +114,7 @@ export class Evidence {
     }
     if (open.size > 0) {
       const floorOf = (partition: string): number => (samples.get(partition)?.head ?? 0) - depth;
-      const finder = new PartitionFinder(scope.matcher, filter, {
-        window,
-        floorOf,
-        shownName: scope.shownName,
-      });
+      const finder = new PartitionFinder(matcher, filter, { window, floorOf, shownName });
       await scope.search(finder.query, finder, {}, [...open.keys()]);
       for (const [partition, searched] of open) {
         if (finder.has(partition)) found.add(partition);

@@ -28,7 +28,7 @@ const NAMING_RECORDS = 1000;
 const NAMING = '* | field_names | limit 1000';
 const COLON_HINT = ' To find text with a colon, put it in "double quotes"';
 
-/** Also adds the warnings about misspelled fields to `mistakes`. */
+/** The warnings about misspelled fields are also mistakes. */
 export async function fieldWarnings(inquiry: Inquiry): Promise<string[]> {
   const { evidence } = inquiry;
   const { window } = evidence.scope;

@@ -37,10 +37,8 @@ export async function hits(request: LogsqlRequest): Promise<object> {
   const [first, last] = [rows[0], rows.at(-1)];
   if (first === undefined || last === undefined) return { hits: [], warnings };
   const fromMs = window.fromMs > ALL_TIME.fromMs ? window.fromMs : timeOf(first);
-  const length = stepCount(
-    { fromMs, toMs: window.toMs < ALL_TIME.toMs ? window.toMs : timeOf(last) },
-    stepMs,
-  );
+  const toMs = window.toMs < ALL_TIME.toMs ? window.toMs : timeOf(last);
+  const length = stepCount({ fromMs, toMs }, stepMs);
   if (length * groups.length > POINTS_MAX)
     throw new MendlogError(
       'TOO_LARGE',

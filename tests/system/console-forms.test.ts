@@ -223,6 +223,17 @@ describe('console: retention', { timeout: 60_000 }, () => {
     await expectAccessible(page);
   });
 
+  test('a stopped consumer of a pattern is marked in a partition that is newer than its last run', async () => {
+    await using client = createClient({ nodes: [node.url] });
+    const stop = new AbortController();
+    const options = { signal: stop.signal, onCaughtUp: () => stop.abort() };
+    await client.consumeEach('later-*', 'totals', () => {}, options);
+    await write('later-1', entries(1, 5));
+    await client.partition('later-1').trim(3);
+    await using page = await open('partitions/later-1');
+    await texts(page, 'tbody .badge.bad').toEqual(['missed up to 3 records']);
+  });
+
   test('a token that cannot read is told that the old records cannot be counted', async () => {
     await using closed = await closedNode();
     await closed.owner.partition('young').appendAll(entries(1, 30));

@@ -1,5 +1,6 @@
 // A consumer never passes records that were removed before it had handled them, unless it asks to.
-import type { ConsumeOptions, Partition } from '@mendlog/client';
+import { type Client, type ConsumeOptions, createClient, type Partition } from '@mendlog/client';
+import { cursorPages } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, test } from 'vitest';
 
@@ -91,4 +92,51 @@ test('purges: wait until each consumer has handled the delete, or is removed', a
   await client.consumers.remove('users', 'forgotten');
   await expect.poll(() => purgedTo('users'), { timeout: 20_000 }).toBe(2);
   expect(await caughtUp(users, 'copy')).toEqual([]);
+});
+
+/** Runs a consumer over a pattern until it has caught up. */
+async function caughtUpWith(client: Client, pattern: string, name: string) {
+  const stop = new AbortController();
+  await client.consumeEach(pattern, name, () => {}, { signal: stop.signal, onCaughtUp: () => stop.abort() });
+}
+
+test('consume: a stopped pattern is listed in the partitions that were written since, on any page', async () => {
+  await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
+  const client = cluster.client('n1');
+  await client.partition('job').append(1);
+  await caughtUpWith(client, 'job*', 'totals');
+  // Names and IDs sort differently where one name begins another.
+  const names = Array.from({ length: 300 }, (_, i) => [`job${i}`, `job${i}-a`]).flat();
+  await Promise.all(
+    [...names, 'job-dropped', 'other'].map((name) => client.partition(name).appendAll([1, 2])),
+  );
+  await client.partition('job-dropped').drop();
+  await client.partition('job7').trim(2);
+
+  const expected = ['job', ...names]
+    .map((name) => `${name}/totals ${{ job: '0 0', job7: '0 2' }[name] ?? '2 0'}`)
+    .sort();
+  for (const limit of [7, 1000]) {
+    const pages = cursorPages((cursor) =>
+      cluster.ask('n1', (call) => call.consumers.list.query({ cursor, limit })),
+    );
+    const listed = (await Array.fromAsync(pages)).flatMap(({ consumers }) => consumers);
+    expect(
+      listed.map(({ partitionId, name, lag, missed = 0 }) => `${partitionId}/${name} ${lag} ${missed}`),
+    ).toEqual(expected);
+  }
+  expect(await client.consumers.list({ partition: 'job7' })).toMatchObject([{ isActive: false, missed: 2 }]);
+  expect(await client.consumers.list({ partition: 'job-unwritten' })).toEqual([]);
+  await expect(caughtUpWith(client, 'job7*', 'totals')).rejects.toMatchObject({ code: 'RECORDS_MISSED' });
+});
+
+test('consume: a pattern does not lag in the partitions that its token cannot read', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const { token } = await client.createToken('acme', { read: ['job-a*'], prefix: 'acme.' });
+  await using tenant = createClient({ nodes: [cluster.urlOf('n1')], token });
+  await caughtUpWith(tenant, '*', 'totals');
+  for (const name of ['acme.job-a', 'acme.job-b', 'job-a']) await client.partition(name).append(1);
+  expect(await client.consumers.list()).toMatchObject([{ partition: 'acme.job-a', lag: 1 }]);
+  expect(await tenant.consumers.list()).toMatchObject([{ partition: 'job-a', lag: 1 }]);
 });

@@ -68,6 +68,8 @@ export interface StoredPattern {
   readonly workers: readonly (readonly [owner: string, leaseMs: number])[];
   /** The selections whose first run has stored its starts. */
   readonly started: readonly Selection[];
+  /** The names and patterns that the tokens of the latest workers may read. */
+  readonly readable: readonly string[];
 }
 
 export const PATTERN_GENERATION = 'pattern';
@@ -143,6 +145,23 @@ export class ConsumerStore {
     return this.firstIds({ prefix, limit: Number.POSITIVE_INFINITY }, caller, PATTERN_PREFIX);
   }
 
+  /** Reads all consumers over patterns. Rejects like a range read. */
+  async patterns(caller?: RequestCaller): Promise<(StoredPattern & { readonly name: string })[]> {
+    const range = { prefix: PATTERN_PREFIX, limit: LIMITS.rangesMax };
+    const pages = cursorPages((after) =>
+      this.#records.entries(CONSUMERS_PARTITION, { ...range, after }, 'QUORUM', caller),
+    );
+    return (await Array.fromAsync(pages)).flatMap(({ frames }) =>
+      frames.flatMap((frame) => {
+        const [pattern, [, name = ''] = []] = [
+          jsonOf<StoredPattern>(frame),
+          readFrame(frame).key?.split('/'),
+        ];
+        return pattern === undefined ? [] : { ...pattern, name };
+      }),
+    );
+  }
+
   async pattern(key: string): Promise<StoredPattern | undefined> {
     const [frame] = await this.#frames([PATTERN_PREFIX + key], undefined);
     return jsonOf(frame);
@@ -180,13 +199,7 @@ export class ConsumerStore {
   /** A page of the IDs of all positions that begin with the prefix, in order. It may be empty although more follow. */
   async ids(page: IdsRequest, caller?: RequestCaller): Promise<IdsPage> {
     const pages = await Promise.all(KINDS.map((kind) => this.#ids(page, caller, `${kind}/`)));
-    const [end] = pages.flatMap(({ next }) => next ?? []).sort();
-    const all = [...new Set(pages.flatMap(({ ids }) => ids))]
-      .filter((id) => end === undefined || id <= end)
-      .sort();
-    return all.length > page.limit
-      ? { ids: all.slice(0, page.limit), next: all[page.limit - 1] }
-      : { ids: all, next: end };
+    return mergePages(pages, page.limit);
   }
 
   async #ids(
@@ -254,13 +267,22 @@ interface Wanted {
   readonly limit: number;
 }
 
-interface IdsRequest extends Wanted {
+export interface IdsRequest extends Wanted {
   readonly after?: string | undefined;
 }
 
-interface IdsPage {
+export interface IdsPage {
   readonly ids: string[];
   readonly next: string | undefined;
+}
+
+/** Merges pages that begin at the same place. The result ends where the first of them does. */
+export function mergePages(pages: readonly IdsPage[], limit: number): IdsPage {
+  const [end] = pages.flatMap(({ next }) => next ?? []).sort();
+  const all = [...new Set(pages.flatMap(({ ids }) => ids))]
+    .filter((id) => end === undefined || id <= end)
+    .sort();
+  return all.length > limit ? { ids: all.slice(0, limit), next: all[limit - 1] } : { ids: all, next: end };
 }
 
 async function firstOf(

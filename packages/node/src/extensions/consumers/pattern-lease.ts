@@ -25,6 +25,7 @@ export class PatternLease {
   readonly #key: string;
   readonly #id: string;
   #isSaved = false;
+  #readable: readonly string[] = [];
 
   constructor(parts: PatternLeaseParts, key: string) {
     this.#parts = parts;
@@ -40,6 +41,7 @@ export class PatternLease {
     if (isSaved) return found?.dispatcher === this.#id;
     if (found === undefined) await expectRoom();
     this.started = found?.started ?? [];
+    this.#readable = found?.readable ?? [];
     for (const [owner, leaseMs] of found?.workers ?? [])
       this.awaited.set(owner, { leaseMs, untilMs: runtime.now() + leaseMs });
     return true;
@@ -67,7 +69,9 @@ export class PatternLease {
     const leases = new Map(Array.from(this.awaited, ([owner, { leaseMs }]) => [owner, leaseMs]));
     for (const { owner, leaseMs } of workers) leases.set(owner, leaseMs);
     const started = selection === undefined ? this.started : [...this.started, selection];
-    await this.#parts.stored.writePattern(this.#key, { dispatcher: this.#id, workers: [...leases], started });
+    if (workers.length > 0) this.#readable = [...new Set(workers.flatMap(({ readable }) => readable))];
+    const claim = { dispatcher: this.#id, workers: [...leases], started, readable: this.#readable };
+    await this.#parts.stored.writePattern(this.#key, claim);
     [this.started, this.#isSaved] = [started, true];
   }
 }

@@ -41,6 +41,12 @@ export class PatternWorker {
     return this.request.leaseMs ?? CONSUMER_LEASE_MS;
   }
 
+  /** The names and patterns that its token may read. */
+  get readable(): string[] {
+    const { callerGrants = {}, callerPrefix = '' } = this.caller;
+    return (callerGrants.read ?? []).map((pattern) => callerPrefix + pattern);
+  }
+
   /** A worker learns only of the partitions that its token may know of. */
   sees(partition: string): boolean {
     const { callerGrants = {}, callerPrefix = '' } = this.caller;

@@ -1,5 +1,6 @@
 /** The peer calls for consumers. */
 
+import { LIMITS } from '@mendlog/core';
 import type { LeaseVote } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation, query } from '../../protocol/peer-call.ts';
@@ -13,6 +14,10 @@ export const consumerCalls = {
    * place in this store. Throws NO_VOTE while recovering.
    */
   handledTo: query(PartitionOnly.extend({ cursor: CursorShape, to: Counter })).returns<number | null>(),
+  /** Returns the first matching partitions that were ever written to this replica. */
+  writtenNames: query(
+    z.object({ patterns: z.array(z.string()).max(LIMITS.rangesMax), after: z.string() }),
+  ).returns<string[]>(),
   /** Returns this replica's vote on whether the coordinator may give a consumer a new owner. */
   leaseVote: mutation(
     z.object({

@@ -13,11 +13,14 @@ import type { Uses } from '../../replica/extension-host.ts';
 import {
   ConsumerStore,
   consumerId,
+  type IdsRequest,
+  mergePages,
   type Progress,
   partitionOf,
   READ_CONSUMERS_MAX,
   type StoredConsumer,
 } from './consumer-store.ts';
+import { newPosition } from './first-run.ts';
 import { LeaseElection } from './lease-election.ts';
 import { LeasePolls } from './lease-polls.ts';
 import type { ConsumerState, RenewRequest } from './messages.ts';
@@ -26,6 +29,7 @@ import { PatternConsumers } from './pattern-consumers.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
 import { committed, isAhead, type Lease, leaseOf, missedOf, refusalOf } from './positions.ts';
 import { ReplicaStores } from './replica-stores.ts';
+import { selectedIds } from './selected-partitions.ts';
 
 export interface ConsumerRegistryOptions
   extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey'> {
@@ -40,13 +44,6 @@ interface Named {
 
 type Holder = Pick<Progress, 'principal' | 'owner' | 'leaseMs'>;
 type Start = RenewRequest['from'];
-
-interface ListRequest {
-  /** Lists only the consumers whose ID, `PARTITION/NAME`, begins with this text. */
-  readonly prefix: string;
-  readonly after?: string | undefined;
-  readonly limit: number;
-}
 
 /** The batch size for removing consumers of dropped partitions. A cleanup stops once it has removed this many. */
 export const RECLAIMED_MAX = 256;
@@ -201,16 +198,25 @@ export class ConsumerRegistry {
     });
   }
 
-  /** A page of consumers, in order of `PARTITION/NAME`. */
+  /** A page of consumers, in order of `PARTITION/NAME`. The prefix is `PARTITION/`, or empty for all. */
   async list(
-    request: ListRequest,
+    request: IdsRequest,
     caller: RequestCaller,
   ): Promise<{ readonly consumers: ConsumerState[]; readonly next: string | undefined }> {
     const limit = Math.min(request.limit, READ_CONSUMERS_MAX);
-    const { ids, next } = await this.stored.ids({ ...request, limit }, caller);
-    const all = ids.length === 0 ? [] : await this.stored.read(ids, caller);
-    const found = all.flatMap((one, i) => (one === undefined ? [] : [[ids[i] as string, one] as const]));
-    return { consumers: await this.#states(found, caller), next };
+    const [positions, selected] = await Promise.all([
+      this.stored.ids({ ...request, limit }, caller),
+      selectedIds({ ...this.#options, stored: this.stored }, request, caller),
+    ]);
+    const { ids, next } = mergePages([positions, selected], limit);
+    const found = await this.stored.read(ids, caller);
+    const all = ids.map((id, i) => [id, found[i] ?? newPosition('start', undefined)] as const);
+    const isSelected = new Set(selected.ids);
+    // Without a position, a consumer is listed only where something has awaited it.
+    const consumers = (await this.#states(all, caller)).filter(
+      ({ lag, missed }, i) => found[i] !== undefined || (isSelected.has(ids[i] as string) && (lag || missed)),
+    );
+    return { consumers, next };
   }
 
   async #states(

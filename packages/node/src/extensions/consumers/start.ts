@@ -10,6 +10,7 @@ import { ConsumerLimit } from './hold-back-retention.ts';
 import { reportImports } from './import-notices.ts';
 import type { consumerCalls } from './peer-calls.ts';
 import type { consumers, consuming } from './procedures.ts';
+import { writtenNames } from './selected-partitions.ts';
 import { ConsumerRegistry, type ConsumerRegistryOptions } from './serve-leases-and-commits.ts';
 
 export interface Consumers {
@@ -62,6 +63,7 @@ export function startConsumers(
     },
     peerHandlers: {
       handledTo: (request, caller) => limit.handledHere(request, caller),
+      writtenNames: (request) => writtenNames(host.store, request),
       leaseVote: (request) => registry.election.vote(request),
     },
     gauges: consumerGauges({ ...host, registry }),

@@ -99,8 +99,8 @@ test('consumers: those that retention would overtake are named before, and those
   });
 
   await client.consumers.remove('api', 'archive');
-  await client.partition('api').trim(3);
-  expect(await warned('consumers')).toEqual(['consumer billing of api has missed up to 3 records']);
+  for (const line of ['partitions trim api 3', 'consumers'])
+    expect(await warned(line)).toEqual(['consumer billing of api has missed up to 3 records']);
   await run('consumers reset api billing --to start');
   expect(await warned('consumers')).toBeNull();
 }, 120_000);

@@ -29,6 +29,11 @@ export async function runList(
   if (partition !== undefined && consumers.length === 0)
     await requirePartition(cluster.client.partition(partition), signal);
   printRows(consumers, COLUMNS, options);
+  warnOfGaps(consumers);
+}
+
+/** Names the stopped consumers that have missed records. */
+export function warnOfGaps(consumers: readonly Consumer[]): void {
   for (const { partition, name, missed } of consumers)
     if (missed !== undefined)
       say(

@@ -11,7 +11,7 @@ import { promptForLine } from '../terminal/confirm-prompt.ts';
 import { counted } from '../terminal/format-numbers.ts';
 import { say } from '../terminal/standard-error.ts';
 import { printRows } from '../terminal/table.ts';
-import { warnIfUnknown } from './consumers.ts';
+import { warnIfUnknown, warnOfGaps } from './consumers.ts';
 import { isLimitChangeConfirmed, type RuleCommandOptions } from './retention.ts';
 
 export interface SettingsCommandOptions extends ClusterOptions, LogFormat {
@@ -105,6 +105,8 @@ export async function runTrim(
   await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name);
   printDetails(await afterRemoval(partition, await partition.trim(to, { signal }), signal), options);
+  // The trim has succeeded, whatever happens to this request.
+  warnOfGaps(await cluster.client.consumers.list({ partition: name, signal }).catch(() => []));
 }
 
 /**

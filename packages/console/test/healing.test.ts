@@ -255,7 +255,7 @@ test('timeline: brief restarts make way for repairs, long outages and open incid
     status: Incident['status'],
     kind: Incident['entries'][number]['kind'],
     durationMs = 3000,
-  ) => ({ status, entries: [{ kind, node: 'a', durationMs }] });
+  ) => ({ status, entries: [{ kind, node: 'a', startMs: 0, durationMs }] });
   const brief = [incident('equal', 'node-down'), incident('ended', 'repair-paused')];
   const repaired = incident('equal', 'corruption-repaired');
   const others = [
@@ -265,8 +265,18 @@ test('timeline: brief restarts make way for repairs, long outages and open incid
     incident('equal', 'node-down', 60_000),
     {
       status: 'equal' as const,
-      entries: [...'abc'].map((node) => ({ kind: 'node-down' as const, node, durationMs: 900 })),
+      entries: [...'abc'].map((node) => ({
+        kind: 'node-down' as const,
+        node,
+        startMs: 100_000,
+        durationMs: 900,
+      })),
     },
+    // Each is the restart of one node, but two were down at once.
+    ...[...'ab'].map((node, i) => ({
+      status: 'equal' as const,
+      entries: [{ kind: 'node-down' as const, node, startMs: 200_000 + 2000 * i, durationMs: 3000 }],
+    })),
   ];
   expect(minorOf([...brief, repaired, ...others])).toEqual(brief);
   expect(minorOf([...brief, repaired])).toEqual([]);

@@ -391,8 +391,17 @@ test('history: nodes that crash a few seconds apart keep their own outages', () 
     'All nodes were down for up to 17 s.',
     'n1 was down for up to 20 s.',
     'n2 was down for up to 23 s.',
-    'n3 was down for up to 26 s.',
+    'n3 was down for up to 23 s.',
   ]);
+});
+
+test('history: a node that saw another crash is not said to have gone down before it', () => {
+  const { logs } = crashes({ n1: [5, 26], n2: [4, 23], n3: [1, 20] });
+  const all = Object.values(logs).flatMap((log) => log.entries(0));
+  const own = incidentsOf(withSharedDowntimes(all, Object.keys(logs))).filter(
+    ({ nodes }) => nodes.length === 1,
+  );
+  expect(own.map(({ nodes, startMs }) => `${nodes} ${startMs}`)).toEqual(['n1 4000', 'n2 1000', 'n3 0']);
 });
 
 test('history: a node that missed writes before all crashed was down once, for its whole downtime', () => {

@@ -117,6 +117,14 @@ test(
       'n1 has stepped aside as coordinator for T because of a missing quorum.',
     );
     expect(aside?.startMs).toBeGreaterThanOrEqual(startedMs + 10_000);
+
+    await Promise.all([cluster.start('n2'), cluster.start('n3')]);
+    const ended = await untilIncident(cluster.client('n1'), ({ entries }) =>
+      entries.some(({ id, isOngoing }) => id === aside?.id && !isOngoing),
+    );
+    expect(ended.incidents.flatMap(({ entries }) => entries)).toContainEqual(
+      expect.objectContaining({ id: aside?.id, reason: 'no quorum' }),
+    );
   },
   TIMEOUT_MS,
 );

@@ -45,25 +45,34 @@ export function outcomeOf(
   return loss?.status === 'acknowledged' ? { ...outcome, text: 'loss acknowledged' } : outcome;
 }
 
-type Entry = Incident['entries'][number];
+type Entry = Pick<Incident['entries'][number], 'kind' | 'node' | 'startMs' | 'durationMs'>;
 
 const INCIDENTS_IN_VIEW = 4;
 const BRIEF_MS = 60_000;
 const ROUTINE: readonly Entry['kind'][] = ['node-down', 'stepped-aside', 'repair-paused', 'replicas-equal'];
 
 /**
- * Returns the incidents to hide by default: brief pauses and restarts of one node that needed no repair. Returns none
+ * Returns the incidents to hide by default: brief pauses and restarts of one node at a time that needed no repair. Returns none
  * unless they could push other incidents out of view.
  */
-export function minorOf<
-  One extends { status: Incident['status']; entries: readonly Pick<Entry, 'kind' | 'node' | 'durationMs'>[] },
->(incidents: readonly One[]): One[] {
+export function minorOf<One extends { status: Incident['status']; entries: readonly Entry[] }>(
+  incidents: readonly One[],
+): One[] {
+  const outages = incidents.flatMap(({ entries }) => entries.filter(({ kind }) => kind === 'node-down'));
+  const meetsAnotherOutage = ({ kind, node, startMs, durationMs }: Entry) =>
+    kind === 'node-down' &&
+    outages.some(
+      (other) =>
+        other.node !== node &&
+        other.startMs < startMs + durationMs &&
+        startMs < other.startMs + other.durationMs,
+    );
   const minor = incidents.filter(
     ({ status, entries }) =>
       (status === 'equal' || status === 'ended') &&
       // Incidents of damage or data loss have no entries, and are never minor.
       entries.length > 0 &&
-      new Set(entries.flatMap(({ kind, node }) => (kind === 'node-down' ? node : []))).size < 2 &&
+      !entries.some(meetsAnotherOutage) &&
       entries.every(({ kind, durationMs }) => ROUTINE.includes(kind) && durationMs < BRIEF_MS),
   );
   return incidents.length > INCIDENTS_IN_VIEW && minor.length < incidents.length ? minor : [];

@@ -44,14 +44,17 @@ export function withSharedDowntimes(
     (entry) => isDowntime(entry) && seenAt(entry, endOf(entry)).every(({ isPartial }) => isPartial),
   );
   const alone = new Set(unseen);
+  // What a node recorded before its crash may be later than its last saved sign of life.
+  const lastAliveMs = (downtime: HistoryEntry): number => {
+    const own = others.filter(({ observer }) => observer === downtime.node).map(endOf);
+    return Math.max(downtime.startMs, ...own.filter((atMs) => atMs + TOGETHER_MS < endOf(downtime)));
+  };
   const shared: HistoryEntry[] = [];
   const ends = [...new Set(unseen.map(endOf))].sort((a, b) => a - b);
   for (const [i, endMs] of ends.entries()) {
     const down = unseen.filter((entry) => entry.startMs < endMs && endMs <= endOf(entry));
     const nodes = new Set(down.map(({ node }) => node));
-    // What a node recorded before its crash may be later than its last saved sign of life.
-    const lastSeen = others.filter((seen) => nodes.has(seen.observer) && endOf(seen) + TOGETHER_MS < endMs);
-    const startMs = Math.max(...down.map((entry) => entry.startMs), ...lastSeen.map(endOf));
+    const startMs = Math.max(...down.map(lastAliveMs));
     const hasAnotherStarted = startMs < (ends[i - 1] ?? 0);
     if (nodes.size < 2 || hasAnotherStarted) continue;
     if (down.some((entry) => seenAt(entry, endMs).some(({ observer }) => !nodes.has(observer)))) continue;
@@ -71,7 +74,11 @@ export function withSharedDowntimes(
       if (!hasMissedWrites && endOf(entry) - downByMs <= durationMs + marginMs) alone.delete(entry);
     }
   }
-  return [...others, ...alone, ...shared];
+  const narrowed = Array.from(alone, (entry) => {
+    const startMs = lastAliveMs(entry);
+    return { ...entry, startMs, durationMs: endOf(entry) - startMs };
+  });
+  return [...others, ...narrowed, ...shared];
 }
 
 /** Returns the time by which a node was certainly down, and whether it missed writes during its downtime. */

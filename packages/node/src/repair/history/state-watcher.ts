@@ -33,6 +33,7 @@ export class StateWatcher {
     | { readonly elapsedMs: () => number; readonly merkleRecords: number; isIncident?: boolean }
     | undefined;
   #hasCoordinated = false;
+  #asideReason: string | undefined;
   #indexRepairs = 0;
 
   constructor(parts: StateParts) {
@@ -59,11 +60,13 @@ export class StateWatcher {
     // Ignore two reasons for not coordinating: being far from the peers is no fault, and catching up is recorded as
     // part of an outage.
     const reason = aside === 'distance' || aside === 'catching up' ? undefined : aside;
+    // When a missing quorum returns, its links need a moment too. That is not why the node stepped aside.
+    if (reason !== 'links' || this.#asideReason !== 'no quorum') this.#asideReason = reason;
     const isConnecting = reason !== 'disk' && this.#uptimeMs() < CONNECTING_MS;
     recorder.state(this.#hasCoordinated && !isConnecting && reason !== undefined, {
       kind: 'stepped-aside',
       node: self,
-      reason,
+      reason: this.#asideReason,
     });
     const isTroubled =
       !this.#hasCoordinated || reason !== undefined || !recovery.isInSync || fitness.isBehind(self);

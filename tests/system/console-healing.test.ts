@@ -175,6 +175,15 @@ describe('healing page', { timeout: 120_000 }, () => {
       await page.getByText('All nodes are up').waitFor();
       await page.getByText(`Check the disk of ${damaged}.`).waitFor();
       expect(await page.getByText('Check the disk of').count()).toBe(1);
+
+      await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
+      await press('Stop writing', 'Kill node1', 'Kill node2', 'Kill node3');
+      await heading(page, 'The state of the replicas is unknown');
+      await page.getByText('node1, node2 and node3 are down.').waitFor();
+      await page.locator('.overview').waitFor({ state: 'detached' });
+      expect(await page.locator('main').innerText()).not.toContain('UNAVAILABLE');
+      await press('Start node1', 'Start node2', 'Start node3');
+      await page.locator('.timeline > li', { hasText: 'All nodes were down' }).waitFor();
     } finally {
       demo.kill('SIGINT');
       await demo.ended;

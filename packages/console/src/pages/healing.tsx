@@ -41,6 +41,8 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
   const pause = may.cluster('operate') && (
     <Action label={isPaused ? 'Resume repair' : 'Pause repair'} run={togglePause} />
   );
+  // Only a running node can tell its history, links and jobs. The banner says once that none responds.
+  const isAnyUp = down.length === 0 || down.length < health.nodes.length;
   const observations = useObservations(down.length > 0);
   const obstacles = problemsOf(health, undefined, observations).filter(
     ({ isLoss, isSevere, delaysRepair, isOutage }) => !isLoss && (isSevere || delaysRepair || isOutage),
@@ -57,14 +59,18 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
       </Banner>
       {may.cluster('operate') && <Demo pause={pause} />}
       {obstacles.length > 0 && <ProblemNotes problems={obstacles} verdict={verdict} />}
-      <div class="overview">
-        {may.cluster('observe') && <Network nodes={health.nodes} losses={health.losses ?? []} />}
-        <Timeline losses={allLosses} />
-      </div>
-      {may.isConfirmed && status?.partitions.some(({ replicas }) => replicas.length > 1) && (
-        <Trees losses={allLosses} requested={requested} findings={findings} down={down} />
+      {isAnyUp && (
+        <>
+          <div class="overview">
+            {may.cluster('observe') && <Network nodes={health.nodes} losses={health.losses ?? []} />}
+            <Timeline losses={allLosses} />
+          </div>
+          {may.isConfirmed && status?.partitions.some(({ replicas }) => replicas.length > 1) && (
+            <Trees losses={allLosses} requested={requested} findings={findings} down={down} />
+          )}
+          {may.cluster('observe') && <Jobs losses={allLosses} pause={pause} />}
+        </>
       )}
-      {may.cluster('observe') && <Jobs losses={allLosses} pause={pause} />}
       {status && status.total > 0 && !failure && (
         <VerificationTable
           losses={allLosses}

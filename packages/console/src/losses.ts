@@ -4,16 +4,21 @@ import { number, time } from './format-numbers-and-times.ts';
 
 export type Loss = NonNullable<Health['losses']>[number];
 
-/** Returns the label to show instead of "equal" for a partition that has or may have lost data, otherwise undefined. */
-export function lossIn(losses: readonly Loss[], name: string): string | undefined {
+/**
+ * Returns the label to show instead of "equal" for a partition that has or may have lost data, otherwise undefined.
+ * `proof` tells whether it keeps corrupt records whose loss was acknowledged.
+ */
+export function lossIn(
+  losses: readonly Loss[],
+  name: string,
+  proof?: { readonly hasUnreadable?: true | undefined },
+): string | undefined {
   const ranges = losses.flatMap(({ partitions }) => partitions.filter((one) => one.partitionId === name));
   if (ranges.some(({ records }) => records > 0)) return 'has lost data';
-  const isPossible = ranges.length > 0 || losses.some(({ hasMorePartitions }) => hasMorePartitions);
-  return isPossible ? 'may have lost data' : undefined;
+  if (ranges.length > 0 || losses.some(({ hasMorePartitions }) => hasMorePartitions))
+    return 'may have lost data';
+  return proof?.hasUnreadable && 'has unreadable records';
 }
-
-/** The label of a partition that keeps corrupt records whose loss was acknowledged. */
-export const UNREADABLE = 'has unreadable records';
 
 /** Converts the UTC times in a sentence from a node, about a loss or a job, to the viewer's time zone. */
 export function withLocalTimes(text: string): string {

@@ -9,7 +9,6 @@ import './healing/healing.css';
 import { api, type Health, token } from './api.ts';
 import { isUnconfirmed } from './failure.ts';
 import { type Live, pause, useEventValue, useLive } from './live.ts';
-import { lossIn } from './losses.ts';
 import { AccessPage } from './pages/access.tsx';
 import { ClusterPage } from './pages/cluster.tsx';
 import { HealingPage } from './pages/healing.tsx';
@@ -137,7 +136,7 @@ function Pages({ health, signOut }: { health: Live<Health>; signOut: ComponentCh
           (name === undefined ? (
             <PartitionsPage losses={losses} />
           ) : (
-            <PartitionPage key={name} name={name} loss={lossIn(losses, name)} />
+            <PartitionPage key={name} name={name} losses={losses} />
           ))}
         {shown === 'search' && <SearchPage parameters={parameters} />}
         {shown === 'access' && <AccessPage />}

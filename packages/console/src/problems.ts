@@ -1,4 +1,5 @@
 /** Turns cluster health into a list of problems, each with a remedy. */
+import { recoveryWaitOf } from '@mendlog/core/cluster';
 import type { Health } from './api.ts';
 import { counted, few, listed, time } from './format-numbers-and-times.ts';
 import type { Incident } from './healing/history/incidents.ts';
@@ -193,7 +194,7 @@ function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
     todo: `Hints and read repair continue. Other differences remain ${end}.`,
     delaysRepair: true,
   });
-  const held = heldJobsOf(nodes);
+  const held = nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []);
   if (paused.length > 0 || held.length === 0)
     return [pause(`Repair is paused${isPartial ? ` on ${few(paused)}` : ''}.`, 'until it is resumed')];
   return [...Map.groupBy(held, ({ isCancelled }) => isCancelled)].map(([isCancelled, jobs]) => {
@@ -204,17 +205,9 @@ function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
   });
 }
 
-const heldJobsOf = (nodes: Health['nodes']) => nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []);
-
-/** Says what a recovery waits for. While its repair is paused, that is not the peers that are up. */
-function stateOfRecovery(
-  { withoutVote, isRepairPaused }: Health['nodes'][number],
-  { nodes }: Health,
-): string {
-  const { waitsFor = [], first = [] } = withoutVote ?? {};
-  const isPaused = isRepairPaused || heldJobsOf(nodes).some(({ partitionId }) => first.includes(partitionId));
-  const isDown = (id: string) => nodes.some((node) => node.id === id && node.status === 'DOWN');
-  const awaited = isPaused ? [...waitsFor.filter(isDown), 'repair to be resumed'] : waitsFor;
+function stateOfRecovery(node: Health['nodes'][number], { nodes }: Health): string {
+  const { isPaused, peers } = recoveryWaitOf(node, nodes);
+  const awaited = [...peers.map(({ id }) => id), ...(isPaused ? ['repair to be resumed'] : [])];
   if (awaited.length === 0) return 'It counts toward quorums again once it has recovered.';
   return `It is waiting for ${listed(awaited)}.`;
 }

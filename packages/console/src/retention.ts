@@ -56,8 +56,7 @@ export async function effectsOf(partitionId: string, patch: LimitPatch): Promise
     return undefined;
   };
   const change = await limitChangeOf({ ...details, name: partitionId }, patch, { rules, tokens, firstId });
-  const { stopped, started, mayHaveRule, deleted, uncounted } = change;
-  const deletedRecords = uncounted ? details.records : deleted;
+  const { stopped, started, mayHaveRule, deleted, deletedAtMost: deletedRecords, uncounted } = change;
   const consumers = deletedRecords > 0 ? await consumersOf(partitionId) : [];
   return [
     deleted > 0 &&

@@ -123,18 +123,15 @@ export async function isLimitChangeConfirmed(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { name, records, waitFor } = details;
-  const { stopped, started, mayHaveRule, deleted, uncounted, isHarmless } = await limitChangeOf(
-    details,
-    patch,
-    {
+  const { stopped, started, mayHaveRule, deleted, deletedAtMost, uncounted, isHarmless } =
+    await limitChangeOf(details, patch, {
       rules: () => client.retention.list({ signal }),
       tokens: () => client.tokens({ signal }),
       async firstId(maxAgeMs) {
         const range = { fromTimeMs: maxAgeMs && Math.max(0, Date.now() - maxAgeMs), limit: 1, signal };
         return (await Array.fromAsync(client.partition(name, { codec: bytesCodec }).scan(range)))[0]?.id;
       },
-    },
-  );
+    });
   signal.throwIfAborted();
   if (stopped)
     say(
@@ -153,7 +150,7 @@ export async function isLimitChangeConfirmed(
     say(
       `Any records older than ${durationText(uncounted.maxAgeMs)} will be permanently deleted now. They cannot be counted: ${toMendlogError(uncounted.cause).message}`,
     );
-  const deletion = { records, deletedRecords: uncounted ? records : deleted, waitFor };
+  const deletion = { records, deletedRecords: deletedAtMost, waitFor };
   await warnIfOvertaken(client, new Map([[name, deletion]]), signal);
   return await isConfirmed({ yes: isHarmless, ...options }, signal);
 }

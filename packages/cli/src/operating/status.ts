@@ -1,6 +1,7 @@
 /** `mendlog status`: shows the health of the cluster and the problems of each node. */
 
 import { cursorPages, messageOf } from '@mendlog/core';
+import { recoveryWaitOf } from '@mendlog/core/cluster';
 import type { Disks, Health } from '@mendlog/node';
 import { TRY_AGAIN } from '../common/exit-status.ts';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.ts';
@@ -105,11 +106,7 @@ function problems(node: NodeHealth, nodes: readonly NodeHealth[]): string[] {
   const { withoutVote, clockAheadMs = 0, disk, flushes, threadPool, links = [], failingTasks = [] } = node;
   const { steppedAside, corruptRecords, unappliedZone, awaitedPeers, pausedJobs } = node;
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
-  const awaited = (withoutVote?.waitsFor ?? []).flatMap((nodeId) => {
-    if (nodes.some(({ id, status }) => id === nodeId && status === 'DOWN')) return `${nodeId} (down)`;
-    // While repair is paused, a recovery waits for that, and not for the peers that are up.
-    return node.isRepairPaused ? [] : nodeId;
-  });
+  const awaited = recoveryWaitOf(node, nodes).peers.map(({ id, isDown }) => (isDown ? `${id} (down)` : id));
   const isFounding = withoutVote?.isFounding;
   return [
     node.refusal,

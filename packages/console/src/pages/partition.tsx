@@ -5,6 +5,7 @@ import { api, type Consumer, consumersOf, type Details } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { PartitionVerification } from '../healing/verification/verification-table.tsx';
 import { useLive } from '../live.ts';
+import type { Loss } from '../losses.ts';
 import { Action, Button, Card, Dialog, FailureNote, Form, Input } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
@@ -13,7 +14,7 @@ import { describeRetention, gapsOf } from '../retention.ts';
 import { countIn } from '../typed-numbers.ts';
 import { Records } from './records.tsx';
 
-export function PartitionPage({ name, loss }: { name: string; loss: string | undefined }) {
+export function PartitionPage({ name, losses }: { name: string; losses: readonly Loss[] }) {
   const may = usePermissions();
   const details = useLive(async () => {
     const found = await api.partitions.get.query({ partitionId: name });
@@ -49,7 +50,7 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
       >
         <FailureNote failure={failure} />
         {value && <Properties details={value} kept={value.kept} />}
-        {value && <PartitionVerification partitionId={name} loss={loss} />}
+        {value && <PartitionVerification partitionId={name} losses={losses} />}
       </Card>
       <Consumers {...consumers} />
       {may.partition('read', name) ? (

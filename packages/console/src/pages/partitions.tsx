@@ -3,7 +3,7 @@ import { cursorPages } from '@mendlog/core';
 import { useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
-import { type Loss, lossIn, UNREADABLE } from '../losses.ts';
+import { type Loss, lossIn } from '../losses.ts';
 import { Button, Card, FailureNote, Input, LastTime, Table } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
@@ -53,7 +53,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
     column === 'partitionId' ? (a.partitionId < b.partitionId ? -1 : 1) : b[column] - a[column],
   );
   const verified = (name: string) => {
-    const loss = lossIn(losses, name) ?? (times?.get(name)?.hasUnreadable && UNREADABLE);
+    const loss = lossIn(losses, name, times?.get(name));
     if (loss !== undefined) return <span class="badge bad">{loss}</span>;
     return times && <LastTime at={times.get(name)?.verifiedAt ?? null} />;
   };

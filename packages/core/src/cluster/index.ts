@@ -111,7 +111,7 @@ export {
   planMove,
 } from './membership/plan-move.ts';
 export { replacementOf } from './membership/replaced-cluster.ts';
-export { describeMissingQuorum } from './missing-quorum.ts';
+export { describeMissingQuorum, recoveryWaitOf } from './missing-quorum.ts';
 export {
   ALL_GRANTS,
   allowsCluster,

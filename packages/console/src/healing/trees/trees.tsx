@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { useLive } from '../../live.ts';
-import { type Loss, lossIn, UNREADABLE } from '../../losses.ts';
+import { type Loss, lossIn } from '../../losses.ts';
 import { Card, Choice, FailureNote } from '../../parts/basics.tsx';
 import type { Verification } from '../verification/verdict.ts';
 import { type Subject, worstOf } from './comparison.ts';
@@ -51,7 +51,7 @@ export function Trees({ requested, findings, losses, down }: TreesProps) {
     `${partitionId} ${losses.length}`,
   );
   const [proof] = placement.value?.partitions ?? [];
-  const loss = subject && (lossIn(losses, partitionId) ?? (proof?.hasUnreadable && UNREADABLE));
+  const loss = subject && lossIn(losses, partitionId, proof);
   const replicas = proof?.replicas.toSorted() ?? [];
   const [node1 = '', node2 = ''] =
     subject?.pair ?? replicas.toSorted((a, b) => Number(down.includes(a)) - Number(down.includes(b)));

@@ -2,7 +2,7 @@
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
-import { type Loss, lossIn, UNREADABLE } from '../../losses.ts';
+import { type Loss, lossIn } from '../../losses.ts';
 import { Button, Card, FailureNote, LastTime, Table } from '../../parts/basics.tsx';
 import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
 
@@ -25,7 +25,7 @@ export function VerificationTable({
       <Table head={['Partition', 'Replicas', 'Last verified equal', 'Last scrubbed', <td />]}>
         {rows.map(({ partitionId, replicas, isCurrent, verifiedAt, scrubbedAt, hasUnreadable }) => {
           const finding = findings.find((one) => one.partitionId === partitionId);
-          const loss = lossIn(losses, partitionId) ?? (hasUnreadable && UNREADABLE);
+          const loss = lossIn(losses, partitionId, { hasUnreadable });
           const equal = replicas.length === 1 ? 'one copy' : `${replicas.length} equal`;
           return (
             <tr key={partitionId}>
@@ -68,14 +68,14 @@ export function VerificationTable({
 /** Shows on a partition's page when it was last verified and scrubbed. */
 export function PartitionVerification({
   partitionId,
-  loss: unacknowledged,
+  losses,
 }: {
   partitionId: string;
-  loss: string | undefined;
+  losses: readonly Loss[];
 }) {
   const { value, failure } = useLive(() => api.proof.status.query({ partitionId }), 5000, partitionId);
   const [proof] = value?.partitions ?? [];
-  const loss = unacknowledged ?? (proof?.hasUnreadable && UNREADABLE);
+  const loss = lossIn(losses, partitionId, proof);
   if (loss !== undefined)
     return (
       <p class="note severe">

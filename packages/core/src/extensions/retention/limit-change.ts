@@ -32,6 +32,8 @@ export interface LimitChange {
   readonly deleted: number;
   /** Set if the records beyond this age cannot be counted, as without the permission to read. Any may be deleted. */
   readonly uncounted?: { readonly maxAgeMs: number; readonly cause: unknown };
+  /** The same as `deleted`, but assuming the worst of the uncounted records. */
+  readonly deletedAtMost: number;
   /** Whether the change has none of these effects. */
   readonly isHarmless: boolean;
 }
@@ -53,7 +55,8 @@ export async function limitChangeOf(
   const beyond = await recordsBeyond(partition, hasOwn ? patch : { maxAgeMs: rule?.maxAgeMs }, sources);
   const isHarmless =
     (stopped ?? started) === undefined && !mayHaveRule && beyond.deleted === 0 && !beyond.uncounted;
-  return { stopped, started, mayHaveRule, ...beyond, isHarmless };
+  const deletedAtMost = beyond.uncounted ? partition.records : beyond.deleted;
+  return { stopped, started, mayHaveRule, ...beyond, deletedAtMost, isHarmless };
 }
 
 /** A token with a prefix is not shown the broader rules outside it, and lists only tokens with a prefix. */

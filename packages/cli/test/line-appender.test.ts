@@ -111,3 +111,27 @@ test('lines: the number of appends in flight is bounded', async () => {
   expect(count).toBeLessThan(20);
   await appender.allEnded();
 });
+
+test('lines: an input that stays open outlasts a long outage, which is reported once', async () => {
+  const [beganMs, onLongOutage] = [Date.now(), vi.fn()];
+  const { append, stored } = appenderOf(() => {
+    if (Date.now() - beganMs < 600_000) throw new MendlogError('UNREACHABLE', 'gone');
+  });
+  const appender = new LineAppender({ append }, { format: 'bytes', onLongOutage });
+  appendAll(appender, 2);
+  await vi.runAllTimersAsync();
+  expect([stored, appender.failed]).toEqual([['1', '2'], undefined]);
+  expect(onLongOutage).toHaveBeenCalledOnce();
+});
+
+test('lines: a long outage ends an open input once its writer would be blocked', async () => {
+  const { appender } = appenderOf(() => {
+    throw new MendlogError('UNREACHABLE', 'gone');
+  });
+  appendAll(appender, 1);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(appender.mayProceed).toBe(true);
+  appendAll(appender, 3);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(appender.failed).toMatchObject({ number: 1, error: { code: 'UNREACHABLE' } });
+});

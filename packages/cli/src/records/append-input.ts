@@ -7,7 +7,7 @@ import { decodedInput } from '@mendlog/node/decoded-input';
 import { PARTLY_WRITTEN } from '../common/exit-status.ts';
 import { counted } from '../terminal/format-numbers.ts';
 import { Progress } from '../terminal/progress.ts';
-import { say } from '../terminal/standard-error.ts';
+import { say, warn } from '../terminal/standard-error.ts';
 import { BadLines } from './bad-lines.ts';
 import type { AddedFields } from './field-envelope.ts';
 import { inputLines } from './input-lines.ts';
@@ -38,6 +38,7 @@ export async function appendInput(
     ...options,
     // When following a log the next line may take a long time, so stop reading immediately.
     onEnough: () => stdin.destroy(),
+    onLongOutage: ({ message }) => warn(`waiting for the cluster: ${message}`),
     onInvalid: bad?.salvage.bind(bad),
   });
   const joiner = multiline && new LineJoiner(multiline, (record, count) => appender.append(record, count));

@@ -1,8 +1,9 @@
 /**
  * Appends lines in order. One batch is in flight, and a bounded number of lines wait behind it.
  *
- * If the cluster is busy or unavailable, the batch is retried for a while. The first permanent failure stops the
- * input, and no later line is sent.
+ * If the cluster is busy or unavailable, the batch is retried for a while, and after that for as long as this holds
+ * nobody up: the input is still open, and its lines still fit. The first permanent failure stops the input, and no later
+ * line is sent.
  */
 import type { AppendRetries } from '@mendlog/client/internal';
 import { type Backoff, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
@@ -47,6 +48,8 @@ export interface LineAppenderOptions {
   readonly field?: AddedFields;
   /** Called when no more lines are wanted: at the first failure, or when the appender is stopped. */
   readonly onEnough?: () => void;
+  /** Called once for each batch whose retries continue beyond the usual time. */
+  readonly onLongOutage?: (error: MendlogError) => void;
   /** Returns the value to store for an invalid line, or undefined to skip it. By default the line fails. */
   readonly onInvalid?: ((line: Uint8Array, number: number) => Uint8Array | undefined) | undefined;
 }
@@ -67,6 +70,7 @@ export class LineAppender {
   readonly #batches: Batch[] = [];
   #isSending = false;
   #isStopped = false;
+  #hasAllLines = false;
   #drainTimer: NodeJS.Timeout | undefined;
   #isOver = false;
   #waiting: { readonly until: () => boolean; readonly resolve: () => void } | undefined;
@@ -121,6 +125,7 @@ export class LineAppender {
 
   /** Resolves once all queued lines have been written or have failed, or at most DRAIN_MS after `stop()`. */
   async allEnded(): Promise<void> {
+    this.#hasAllLines = true;
     await this.#until(() => !this.#isSending || this.#isOver);
     clearTimeout(this.#drainTimer);
   }
@@ -153,9 +158,14 @@ export class LineAppender {
 
   async #send(values: readonly Uint8Array[]): Promise<void> {
     let failedMs: number | undefined;
-    const budgetAfter = (): AppendBudget => {
+    let isReported = false;
+    const budgetAfter = (error: MendlogError): AppendBudget => {
       failedMs ??= performance.now();
-      return { ...BUDGET, isExpired: this.#isStopped || performance.now() - failedMs >= RETRY_WINDOW_MS };
+      const isLong = performance.now() - failedMs >= RETRY_WINDOW_MS;
+      const isExpired = this.#isStopped || (isLong && (this.#hasAllLines || this.isFull));
+      if (isLong && !isExpired && !isReported) this.#options.onLongOutage?.(error);
+      isReported = isLong;
+      return { ...BUDGET, isExpired };
     };
     this.inDoubt = values.length;
     try {

@@ -206,10 +206,10 @@ test('ship: a rejected write stops the shipper without saving its position', asy
   expect(await storedLines(client, 'closed')).toEqual(['one']);
 });
 
-async function sendOverTls(port: number, name?: string): Promise<void> {
+async function sendOverTls(port: number, name?: string, trusted = 'first.pem'): Promise<void> {
   const read = (file: string): Buffer => readFileSync(certificateFile(file));
   const own = name === undefined ? {} : { cert: read(`${name}.pem`), key: read(`${name}.key`) };
-  const socket = connect({ host: '127.0.0.1', port, ca: read('first.pem'), ...own });
+  const socket = connect({ host: '127.0.0.1', port, ca: read(trusted), ...own });
   await new Promise((resolve) =>
     socket.on('error', resolve).on('close', resolve).resume().end(`<14>${name}\n`),
   );
@@ -222,6 +222,26 @@ test('ship: the TLS listener accepts only senders with a certificate from the co
   await stopCleanly(shipper);
   expect(await storedLines(client, 'app-tls')).toEqual(['<14>client']);
   expect(shipper.stderr).toMatch(/TLS handshake failed.*needs a tls:\/\/ listener/s);
+});
+
+test('ship: the TLS listener takes renewed certificates, and keeps its own while the new ones are invalid', async () => {
+  const install = (from: string, to: string): void =>
+    writeFileSync(at(to), readFileSync(certificateFile(from)));
+  install('first.pem', 'own.pem');
+  install('first.key', 'own.key');
+  install('issuer.pem', 'senders.pem');
+  const flags = ['--tls-cert', 'own.pem', '--tls-key', 'own.key', '--tls-client-ca', 'senders.pem'];
+  await using shipper = ship('app-renewed', '--syslog', 'tls://:0', ...flags);
+  const port = await portOf(shipper, 'tls');
+  install('second.pem', 'own.pem');
+  await untilReported(shipper, /keeping the current TLS certificates: own.key is not/);
+  await sendOverTls(port, 'client');
+  install('second.pem', 'senders.pem');
+  install('second.key', 'own.key');
+  await untilReported(shipper, /reloaded the TLS certificates/);
+  for (const name of [undefined, 'client', 'second']) await sendOverTls(port, name, 'second.pem');
+  await stopCleanly(shipper);
+  expect(await storedLines(client, 'app-renewed')).toEqual(['<14>client', '<14>second']);
 });
 
 test('ship: invalid options are reported', async () => {

@@ -1,11 +1,12 @@
-/** Checks the addresses and certificates of the syslog listeners. */
+/** Checks the addresses of the syslog listeners, and loads and reloads their certificates. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { createSecureContext, type TlsOptions } from 'node:tls';
+import { createSecureContext, type Server, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
-import { asClientIssuers } from '@mendlog/node/config';
+import { asClientIssuers, watchFiles } from '@mendlog/node/config';
 import { expandPath } from '../../common/expand-path.ts';
 import { cannotRead } from '../../common/file-errors.ts';
+import { warn } from '../../terminal/standard-error.ts';
 
 export interface SyslogOptions {
   readonly syslog?: readonly string[];
@@ -18,7 +19,7 @@ export interface ListenAddress {
   readonly protocol: string;
   readonly host: string;
   readonly port: number;
-  readonly tls: TlsOptions | undefined;
+  readonly tls: { readonly files: SyslogOptions; readonly initial: TlsOptions } | undefined;
 }
 
 const ADDRESS = /^(udp|tcp|tls):\/\/(?:(?:\[([\da-fA-F:.]+)\]|([\w.-]*)):)?(\d{1,5})\/?$/;
@@ -32,13 +33,26 @@ export function listenAddresses(options: SyslogOptions): ListenAddress[] {
         'BAD_CONFIG',
         `--syslog is ${url}: expected udp://, tcp:// or tls:// and a port, as in tcp://127.0.0.1:5514`,
       );
-    const tls = protocol === 'tls' ? tlsOptions(options) : undefined;
+    const tls = protocol === 'tls' ? { files: options, initial: tlsOptions(options) } : undefined;
     return { protocol, host: ipv6 || host || '127.0.0.1', port: Number(port), tls };
   });
 }
 
 export function urlOf({ protocol, host, port }: ListenAddress): string {
   return `${protocol}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/** Reloads the certificates when their files change, until the returned function is called. */
+export function followCertificates(server: Server, files: SyslogOptions): () => void {
+  const paths = [files.tlsCert, files.tlsKey, files.tlsClientCa].map((path) => path && expandPath(path));
+  return watchFiles(paths, () => {
+    try {
+      server.setSecureContext(tlsOptions(files));
+      warn('reloaded the TLS certificates');
+    } catch (cause) {
+      warn(`keeping the current TLS certificates: ${messageOf(cause)}`);
+    }
+  });
 }
 
 function tlsOptions({ tlsCert, tlsKey, tlsClientCa }: SyslogOptions): TlsOptions {

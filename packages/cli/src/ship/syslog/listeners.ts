@@ -8,7 +8,7 @@ import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { warn } from '../../terminal/standard-error.ts';
 import { warnRarely } from '../messages.ts';
 import { SyslogFramer, withoutTrailer } from './framing.ts';
-import { type ListenAddress, urlOf } from './listen-options.ts';
+import { followCertificates, type ListenAddress, urlOf } from './listen-options.ts';
 import type { MessageQueue } from './message-queue.ts';
 
 export interface Listener {
@@ -75,7 +75,8 @@ async function listenForStreams({ host, port, tls }: ListenAddress, queue: Messa
     keepUntilClosed(senders, applyPressure(socket));
   };
   queue.on('pressure', () => senders.forEach(applyPressure));
-  const server = tls === undefined ? createServer(onSender) : createTlsServer(tls, onSender);
+  const secure = tls && createTlsServer(tls.initial, onSender);
+  const server = secure ?? createServer(onSender);
   server.maxConnections = CONNECTIONS_MAX;
   server.on('connection', (socket: Socket) =>
     keepUntilClosed(connections, socket.setKeepAlive(true, KEEP_ALIVE_MS)),
@@ -93,10 +94,12 @@ async function listenForStreams({ host, port, tls }: ListenAddress, queue: Messa
   });
   await once(server.listen(port, host), 'listening');
   server.on('error', (cause: Error) => warnRarely(`cannot accept a connection: ${cause.message}`));
+  const unwatch = tls && secure && followCertificates(secure, tls.files);
   return {
     port: (server.address() as AddressInfo).port,
     refused: () => refused,
     async close() {
+      unwatch?.();
       server.close();
       for (const socket of senders) socket.end();
       const isQuiet = await untilQuiet(() =>

@@ -87,7 +87,7 @@ async function listenOnAll(options: SyslogOptions, queue: MessageQueue): Promise
       const listener = await listen(address, queue);
       listeners.push(listener);
       const url = urlOf({ ...address, port: listener.port });
-      const isOpen = !isLoopback(new URL(url).hostname) && !address.tls?.requestCert;
+      const isOpen = !isLoopback(new URL(url).hostname) && !address.tls?.initial.requestCert;
       warn(`listening on ${url}${isOpen ? '; anyone who can reach it can write to the partition' : ''}`);
     }
     return listeners;

@@ -3,12 +3,13 @@
  * suites select between them. Changed files, such as certbot renewals, are reloaded without a restart.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFileSync, unwatchFile, watchFile } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type Server, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 import { pskServerOptions, type ServerPsk } from '@mendlog/transport/psk';
 import { asClientIssuers } from '../../common/client-issuers.ts';
 import type { Log } from '../../common/log.ts';
+import { watchFiles } from '../../common/watch-files.ts';
 
 export interface CertificateFiles {
   /** The PEM certificate, followed by its chain. */
@@ -18,8 +19,6 @@ export interface CertificateFiles {
   /** Requires a client certificate issued by one of these CAs, unless the client has the cluster secret. */
   readonly clientCaFile?: string | undefined;
 }
-
-const POLL_MS = 5000;
 
 /**
  * Builds the TLS server options for the pre-shared key and, if given, the certificate files. Throws BAD_CONFIG if the
@@ -66,8 +65,7 @@ export function followFiles(
   server: Server,
   { psk, files, log }: { psk: ServerPsk; files: CertificateFiles; log: Log },
 ): () => void {
-  const paths = [files.certFile, files.keyFile, files.clientCaFile].flatMap((path) => path ?? []);
-  const reload = () => {
+  return watchFiles([files.certFile, files.keyFile, files.clientCaFile], () => {
     try {
       server.setSecureContext(tlsOptions(psk, files));
       log.info('reloaded the TLS certificate', { file: files.certFile });
@@ -76,11 +74,7 @@ export function followFiles(
         error: toMendlogError(thrown).message,
       });
     }
-  };
-  for (const path of paths) watchFile(path, { interval: POLL_MS, persistent: false }, reload);
-  return () => {
-    for (const path of paths) unwatchFile(path, reload);
-  };
+  });
 }
 
 function readPem(path: string): Buffer {

@@ -6,6 +6,7 @@ export { asClientIssuers } from '../../common/client-issuers.ts';
 export { clusterSecrets } from '../../common/cluster-secret.ts';
 export { parseListen } from '../../common/parse-addresses.ts';
 export { checkNodeId, peersFromText } from '../../common/peer-list.ts';
+export { watchFiles } from '../../common/watch-files.ts';
 export {
   mergeSettings,
   PATH_KEYS,

@@ -4,7 +4,7 @@ import { type Client, type ConsumeContext, type ConsumeOptions, createClient } f
 import { poolOf } from '@mendlog/client/internal';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 
 type Handler = (records: { version: string; value?: unknown }[], context: ConsumeContext) => Promise<unknown>;
 type Consume = (client: Client, handler: Handler, options: ConsumeOptions) => Promise<void>;
@@ -228,3 +228,31 @@ test('stop: a handler that returns between its marks is committed only up to the
   }
   expect(handled).toEqual([0, 1, 2, 3]);
 });
+
+test.each(Object.entries(FORMS))(
+  'consume: a handler that hangs is reported after a minute (%s)',
+  async (_, consume) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    await using client = createClient({ nodes: cluster.urls });
+    await client.partition('events').append(1);
+    const [called, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const hang: Handler = () => {
+      called.resolve();
+      return released.promise;
+    };
+    const [stopping, errors] = [new AbortController(), [] as string[]];
+    const ended = consume(client, hang, {
+      signal: stopping.signal,
+      onError: (error) => errors.push(`${error}`),
+    });
+    await called.promise;
+    const { runtime } = poolOf(client);
+    const now = runtime.now.bind(runtime);
+    using _clock = vi.spyOn(runtime, 'now').mockImplementation(() => now() + 60_000);
+    const reports = () => errors.filter((text) => text.includes('no progress in events for a minute'));
+    await eventually('the report', () => reports().length > 0).finally(released.resolve);
+    stopping.abort();
+    await ended;
+    expect(reports()).toHaveLength(1);
+  },
+);

@@ -38,7 +38,7 @@ export interface ConsumeOptions {
   readonly deadLetter?: string | undefined;
   /**
    * How long the handler may run without returning or calling `markHandled()`, up to a day. After that, its signal
-   * aborts and the attempt counts as failed. By default, there is no limit.
+   * aborts and the attempt counts as failed. By default there is no limit, and `onError` is told after a minute.
    */
   readonly handlerTimeoutMs?: number | undefined;
   /**

@@ -28,7 +28,7 @@ export interface Running {
   readonly pool: NodePool;
   readonly settings: ConsumeSettings;
   readonly lease: HeldLease;
-  readonly delivery: Pick<BatchDelivery<never>, 'deliver'>;
+  readonly delivery: Pick<BatchDelivery<never>, 'deliver' | 'reportHang'>;
 }
 
 export async function consume<Item extends { readonly version: string }>(
@@ -186,7 +186,11 @@ export class ActiveConsumer {
       if (this.#ended.signal.aborted && thrown === this.#ended.signal.reason) return true;
       throw thrown;
     };
-    do await this.#running.lease.keep(this.#term, () => this.#hasHandled || this.#isDropped, signal);
+    const onPoll = (): boolean => {
+      this.#running.delivery.reportHang();
+      return this.#hasHandled || this.#isDropped;
+    };
+    do await this.#running.lease.keep(this.#term, onPoll, signal);
     while (!signal.aborted && (await this.#renew().catch(unlessStopped)));
   }
 }

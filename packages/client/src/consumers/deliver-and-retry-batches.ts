@@ -54,6 +54,7 @@ export interface DeliveryParts<Item> {
 }
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 30_000 };
+const HUNG_MS = 60_000;
 
 type Versioned = { readonly version: string };
 
@@ -89,6 +90,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   readonly #parts: DeliveryParts<Item>;
   readonly #settings: ConsumeSettings;
   #failures: Failures | undefined;
+  #reportedBusySinceMs: number | undefined;
   /** Whether the last call of the handler had a single record, and failed. */
   #hasFailedAlone = false;
 
@@ -105,6 +107,18 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   /** When the failed batch may be retried, or 0 if no backoff applies. */
   get retryAtMs(): number {
     return this.#failures?.retryAtMs ?? 0;
+  }
+
+  /** Reports, once, a handler without a time limit that has made no progress for HUNG_MS. Call it regularly. */
+  reportHang(): void {
+    const nowMs = this.#parts.pool.runtime.now();
+    const { busySinceMs = nowMs } = this;
+    const { partition, handlerTimeoutMs, onError } = this.#settings;
+    if (nowMs - busySinceMs < HUNG_MS || busySinceMs === this.#reportedBusySinceMs || handlerTimeoutMs)
+      return;
+    this.#reportedBusySinceMs = busySinceMs;
+    const why = `the handler has made no progress in ${partition} for a minute, and holds up that partition`;
+    onError(new MendlogError('REQUEST_TIMEOUT', why));
   }
 
   /**

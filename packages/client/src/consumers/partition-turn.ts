@@ -11,7 +11,7 @@ import type { ConsumeSettings } from './consume-options.ts';
 import type { BatchDelivery } from './deliver-and-retry-batches.ts';
 import { expectTransient, HeldLease, type LeaseOutage, type Progress, type Term } from './held-lease.ts';
 
-type Delivery = Pick<BatchDelivery<never>, 'deliver' | 'onIdle' | 'busySinceMs' | 'retryAtMs'>;
+type Delivery = Pick<BatchDelivery<never>, 'deliver' | 'onIdle' | 'busySinceMs' | 'retryAtMs' | 'reportHang'>;
 
 export interface TurnCommit extends Partial<Progress>, Pick<Term, 'generation' | 'turn'> {
   readonly partition: string;
@@ -39,8 +39,6 @@ export interface TurnHost {
 const TURN_MS = { starting: 30_000, working: 10_000, 'caught up': 0 };
 /** How often the marks of a running handler are committed. */
 const MARKS_MS = 900;
-/** After this long, a handler that is still running is reported as hung. */
-const HUNG_MS = 60_000;
 
 export class PartitionTurn extends HeldLease {
   /** Whether the dispatcher may take the worker to hold the partition. */
@@ -54,7 +52,6 @@ export class PartitionTurn extends HeldLease {
   #committedMs: number;
   #isFinishing = false;
   #isLost = false;
-  #reportedBusySinceMs: number | undefined;
   readonly #polls = new Waiters();
 
   constructor(host: TurnHost, settings: ConsumeSettings, delivery: Delivery) {
@@ -87,14 +84,6 @@ export class PartitionTurn extends HeldLease {
     if (droppedTo === null) this.#isLost = true;
     else this.droppedTo = Math.max(this.droppedTo, droppedTo);
     this.#polls.check();
-    const nowMs = this.pool.runtime.now();
-    const { busySinceMs = nowMs } = this.#delivery;
-    const { partition, handlerTimeoutMs, onError } = this.#settings;
-    if (nowMs - busySinceMs < HUNG_MS || busySinceMs === this.#reportedBusySinceMs || handlerTimeoutMs)
-      return;
-    this.#reportedBusySinceMs = busySinceMs;
-    const why = `the handler has made no progress in ${partition} for a minute, and holds up that partition`;
-    onError(new MendlogError('REQUEST_TIMEOUT', why));
   }
 
   /** Consumes until the turn ends. Rejects with an error that ends the whole consumer. */

@@ -6,6 +6,8 @@
 import { MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { lockDataDir } from './data-dir/data-dir-lock.ts';
+import { expectLocalDisk } from './data-dir/local-disk.ts';
+import { makeDataDir } from './data-dir/make-data-dir.ts';
 import { BLOCK_FORMAT, metaOf } from './data-dir/meta-file.ts';
 import { setAside } from './data-dir/set-aside.ts';
 import type { MigrationOptions } from './old-formats/migrate-store.ts';
@@ -44,10 +46,12 @@ export async function openMigrated(options: MigrationOptions, replace?: ReplaceS
 
 /**
  * Opens a store, and replaces it with an empty one if it is too damaged. Rejects like openMigrated(), but with
- * LOG_DAMAGED only if too many stores are set aside already.
+ * LOG_DAMAGED only if too many stores are set aside already, and with BAD_CONFIG on a network file system.
  */
-export function openStore(options: MigrationOptions): Promise<LmdbStore> {
-  return openMigrated(options, (damage) => {
+export async function openStore(options: MigrationOptions): Promise<LmdbStore> {
+  makeDataDir(options.dataDir);
+  expectLocalDisk(options.dataDir);
+  return await openMigrated(options, (damage) => {
     const place = setDamagedStoreAside(options.dataDir, damage);
     options.onDamage?.(
       `${damage.message}; mendlog salvage can export its intact records; it is set aside in ${place}, and this node starts empty`,

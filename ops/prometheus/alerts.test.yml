@@ -482,3 +482,24 @@ tests:
             exp_annotations:
               summary: Requests keep arriving with a token that is revoked
               description: A sender may be dropping its logs. The log of the node or gateway has its address.
+  - name: the certificates of one node and of a gateway are about to expire
+    interval: 1m
+    input_series:
+      - series: mendlog_certificate_expiring{node="node1"}
+        values: 1x20
+      - series: mendlog_certificate_expiring{node="node2"}
+        values: 0x20
+      - series: mendlog_certificate_expiring{instance="gateway:8080"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MendlogCertificateExpiring
+        exp_alerts:
+          - exp_labels: { node: node1, severity: warning }
+            exp_annotations:
+              summary: The HTTPS certificate of node1 will expire soon
+              description: Senders and readers will refuse to connect. Replace its files, which needs no restart.
+          - exp_labels: { instance: "gateway:8080", severity: warning }
+            exp_annotations:
+              summary: The HTTPS certificate of gateway:8080 will expire soon
+              description: Senders and readers will refuse to connect. Replace its files, which needs no restart.

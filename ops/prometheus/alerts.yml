@@ -263,6 +263,13 @@ groups:
         annotations:
           summary: Tokens will expire soon
           description: Senders that use them will drop their logs. mendlog status names them. Replace each, and revoke the old one.
+      - alert: MendlogCertificateExpiring
+        expr: mendlog_certificate_expiring == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The HTTPS certificate of {{ or $labels.node $labels.instance }} will expire soon
+          description: Senders and readers will refuse to connect. Replace its files, which needs no restart.
       - alert: MendlogTokenRefused
         expr: sum by (reason) (rate(mendlog_token_refusals_total[5m])) > 0
         for: 10m

@@ -129,6 +129,8 @@ function problems(node: NodeHealth, nodes: readonly NodeHealth[]): string[] {
     node.isApplyingZones && 'holds writes until the zones are in effect',
     unappliedZone !== undefined &&
       `its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`,
+    node.certificateExpiresAt !== undefined &&
+      `its certificate expires at ${node.certificateExpiresAt}: renew it`,
     node.isOpen && 'asks nobody for a token',
     withoutVote && !isFounding && `catches up with ${counted(withoutVote.partitions, 'partition')}`,
     awaited.length > 0 && `its ${isFounding ? 'new cluster' : 'recovery'} waits for ${awaited.join(', ')}`,

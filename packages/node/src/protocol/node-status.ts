@@ -97,6 +97,8 @@ export const NodeTotalsShape = z.object({
       first: z.array(z.object({ id: z.string(), name: z.string(), prefix: z.string() })),
     })
     .optional(),
+  /** When the node's HTTPS certificate expires, if that is soon or past. */
+  certificateExpiresAt: z.string().optional(),
   refusedCallers: RefusedCallers.optional(),
   /**
    * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.

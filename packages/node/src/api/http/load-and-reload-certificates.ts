@@ -4,10 +4,11 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type Server, type TlsOptions } from 'node:tls';
+import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 import { pskServerOptions, type ServerPsk } from '@mendlog/transport/psk';
 import { asClientIssuers } from '../../common/client-issuers.ts';
+import { expiresSoon } from '../../common/expires-soon.ts';
 import type { Log } from '../../common/log.ts';
 import { watchFiles } from '../../common/watch-files.ts';
 
@@ -20,12 +21,14 @@ export interface CertificateFiles {
   readonly clientCaFile?: string | undefined;
 }
 
+export type ServerTls = Omit<TlsOptions, 'cert'> & { readonly cert?: Buffer };
+
 /**
  * Builds the TLS server options for the pre-shared key and, if given, the certificate files. Throws BAD_CONFIG if the
  * files are unreadable or the key does not match the certificate.
  */
-export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined): TlsOptions {
-  const pskOptions = pskServerOptions(psk);
+export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined): ServerTls {
+  const pskOptions: Omit<TlsOptions, 'cert'> = pskServerOptions(psk);
   if (files === undefined) return pskOptions;
   const { certFile, keyFile, clientCaFile } = files;
   const [cert, key] = [readPem(certFile), readPem(keyFile)];
@@ -62,12 +65,12 @@ export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined):
  * invalid. Returns a function that stops watching.
  */
 export function followFiles(
-  server: Server,
+  onChange: (options: ServerTls) => void,
   { psk, files, log }: { psk: ServerPsk; files: CertificateFiles; log: Log },
 ): () => void {
   return watchFiles([files.certFile, files.keyFile, files.clientCaFile], () => {
     try {
-      server.setSecureContext(tlsOptions(psk, files));
+      onChange(tlsOptions(psk, files));
       log.info('reloaded the TLS certificate', { file: files.certFile });
     } catch (thrown) {
       log.warn('the new TLS certificate is invalid; keeping the current one', {
@@ -75,6 +78,14 @@ export function followFiles(
       });
     }
   });
+}
+
+/** When the certificate expires, in ISO 8601, if that is soon or past. */
+export function nearExpiryOf({ cert }: ServerTls, nowMs: number): string | undefined {
+  if (cert === undefined) return undefined;
+  const { validFromDate, validToDate } = new X509Certificate(cert);
+  const life = { createdMs: validFromDate.getTime(), expiresMs: validToDate.getTime() };
+  return expiresSoon(life, nowMs) ? validToDate.toISOString() : undefined;
 }
 
 function readPem(path: string): Buffer {

@@ -48,6 +48,8 @@ export interface ApiServer extends Pick<RequestRouter, 'drain' | 'notify' | 'ann
   connect(): Duplex | undefined;
   /** Serves a connection that another thread has accepted. */
   accept: LocalConnections['accept'];
+  /** When the HTTPS certificate expires, if that is soon or past. */
+  certificateExpiresAt(): string | undefined;
   /** Ends the connections to the listening ports, which serve only probes from then on. */
   closePorts(): void;
   close(): Promise<void>;
@@ -117,6 +119,7 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
     drain: requests.drain,
     notify: requests.notify,
     announce: requests.announce,
+    certificateExpiresAt: () => listeners[0]?.certificateExpiresAt(),
     closePorts() {
       refusal = new MendlogError('UNAUTHORIZED', PORT_CLOSED);
       for (const listener of listeners) listener.endConnections();

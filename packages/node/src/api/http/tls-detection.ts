@@ -10,7 +10,13 @@ import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connectio
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Log } from '../../common/log.ts';
-import { type CertificateFiles, followFiles, tlsOptions } from './load-and-reload-certificates.ts';
+import {
+  type CertificateFiles,
+  followFiles,
+  nearExpiryOf,
+  type ServerTls,
+  tlsOptions,
+} from './load-and-reload-certificates.ts';
 
 export interface FirstByteOptions {
   readonly psk: ServerPsk;
@@ -22,6 +28,8 @@ export interface FirstByteOptions {
 }
 
 export interface FirstBytes {
+  /** When the certificate in use expires, if that is soon or past. */
+  certificateExpiresAt(): string | undefined;
   /** Closes all connections, including those that the HTTP server has handed over in an upgrade. */
   endConnections(): void;
   /** Stops listening too, and resolves when the server has closed. */
@@ -46,8 +54,13 @@ export function serveTlsToo(
     for (const listener of listeners) Reflect.apply(listener, server, [socket]);
   };
 
-  const tls = createServer({ ...tlsOptions(psk, certificates), handshakeTimeout: timeoutMs }, serveHttp);
-  const unwatch = certificates && followFiles(tls, { psk, files: certificates, log });
+  let inUse = tlsOptions(psk, certificates);
+  const tls = createServer({ ...inUse, handshakeTimeout: timeoutMs }, serveHttp);
+  const use = (next: ServerTls): void => {
+    tls.setSecureContext(next);
+    inUse = next;
+  };
+  const unwatch = certificates && followFiles(use, { psk, files: certificates, log });
   tls.on('tlsClientError', (error, socket) => {
     const reason = faultOf(error);
     if (reason !== undefined) faults.record(reason, socket.remoteAddress);
@@ -91,7 +104,7 @@ export function serveTlsToo(
       server.close(() => resolve());
       endConnections();
     });
-  return { endConnections, close };
+  return { certificateExpiresAt: () => nearExpiryOf(inUse, systemRuntime.wallMs()), endConnections, close };
 }
 
 /**

@@ -4,12 +4,20 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { type TaskCounts, tasksOf } from '@mendlog/transport/tasks';
 import type { CountingLog } from '../../common/log.ts';
 import type { TokenRefusals } from '../access/token-refusals.ts';
-import { counterBy, gaugeBy, type Metric } from './metric-text.ts';
+import { counterBy, gauge, gaugeBy, type Metric } from './metric-text.ts';
 
-export function processMetrics(runtime: Runtime, log: CountingLog, refusals: TokenRefusals): Metric[] {
+export function processMetrics(
+  runtime: Runtime,
+  log: CountingLog,
+  refusals: TokenRefusals,
+  certificateExpiresAt: () => string | undefined,
+): Metric[] {
   const byTask = (read: (counts: TaskCounts) => number) => (): [string, number][] =>
     tasksOf(runtime).counts.map((counts) => [counts.task, read(counts)]);
   return [
+    gauge('mendlog_certificate_expiring', '1 if the HTTPS certificate expires soon', () =>
+      Number(certificateExpiresAt() !== undefined),
+    ),
     counterBy(
       'reason',
       'mendlog_token_refusals_total',

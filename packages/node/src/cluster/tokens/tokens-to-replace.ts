@@ -1,13 +1,12 @@
 /** Finds the tokens that an operator should replace. */
 import { endsInSeparator } from '@mendlog/core/cluster';
+import { expiresSoon } from '../../common/expires-soon.ts';
 import type { NodeTotals } from '../../protocol/node-status.ts';
 import type { TokenStore } from './token-store.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 /** The shortest lifetime for which a token's expiry is reported. A shorter-lived token is meant to expire. */
 const LIFETIME_MS_MIN = 7 * DAY_MS;
-const NOTICE_MS_MAX = 30 * DAY_MS;
-const NOTICE_SHARE = 1 / 4;
 const NAMED_MAX = 5;
 
 /** Returns the part of a node's status that lists the tokens about to expire, or an empty object if there are none. */
@@ -17,8 +16,7 @@ export function expiringTokens(
   const nowMs = tokens.nowMs();
   const expiring = tokens.listed.filter((token) => {
     const lifetimeMs = token.expiresMs - token.createdMs;
-    const isDue = token.expiresMs - nowMs < Math.min(NOTICE_MS_MAX, NOTICE_SHARE * lifetimeMs);
-    return isDue && lifetimeMs >= LIFETIME_MS_MIN && tokens.stateOf(token) === 'valid';
+    return expiresSoon(token, nowMs) && lifetimeMs >= LIFETIME_MS_MIN && tokens.stateOf(token) === 'valid';
   });
   const first = expiring
     .sort((a, b) => a.expiresMs - b.expiresMs)

@@ -158,7 +158,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     cluster: clusterOnGateway(
       clusterNodes,
       { runtime, placement, clocks, access: clusterAccess },
-      processMetrics(runtime, log, refusals),
+      processMetrics(runtime, log, refusals, (): string | undefined => server.certificateExpiresAt()),
       () => [tails.usage, viewers.usage],
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),

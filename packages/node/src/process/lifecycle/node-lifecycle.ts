@@ -45,7 +45,8 @@ import type { NodeHealingHistory } from './node-history.ts';
 import type { NodeStore } from './node-store.ts';
 import { openReplica, type ReplicaPorts } from './open-replica.ts';
 
-export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
+export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'> &
+  Partial<Pick<ApiServer, 'certificateExpiresAt'>>;
 
 export interface NodePorts<Server extends NodeServer> extends ReplicaPorts {
   readonly matcher: Matcher;
@@ -96,6 +97,7 @@ export async function startNode<Server extends NodeServer>(
   const { fitness } = replica.peers;
   const clusterAccess = new ClusterAccess(options, replica);
   const isOpen = (): boolean => clusterAccess.mode === 'open' && !isLoopback(listen.host);
+  const certificateExpiresAt = (): string | undefined => server.certificateExpiresAt?.();
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
   const totals = withFailingTasks(tasks, () => ({
     ...replica.store.totals().ofUsers,
@@ -116,6 +118,7 @@ export async function startNode<Server extends NodeServer>(
       : options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...awaitedPeers.status,
     ...expiringTokens(tokens),
+    certificateExpiresAt: certificateExpiresAt(),
     ...tokensWithoutSeparator(tokens),
     ...(clusterAccess.refusedCallers && { refusedCallers: clusterAccess.refusedCallers }),
     ...(isOpen() && { isOpen: true as const }),
@@ -210,7 +213,7 @@ export async function startNode<Server extends NodeServer>(
     ...stateGauges(replica, { totals, disk, forecast, gate, faults: server.faults }),
     ...running.gauges,
     ...limitGauges(async () => [...(await running.limits.forScrape()), replica.tails.usage, viewers.usage]),
-    ...processMetrics(replica.runtime, log, refusals),
+    ...processMetrics(replica.runtime, log, refusals, certificateExpiresAt),
   );
 
   const verifiedTimesTask = ports.startVerifiedTimesTask?.(replica);

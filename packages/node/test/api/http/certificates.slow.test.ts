@@ -4,7 +4,7 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { createNode } from '@mendlog/node';
+import { createGateway, createNode } from '@mendlog/node';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { pskClientOptions, pskOf } from '@mendlog/transport/psk';
@@ -80,6 +80,28 @@ test('certificates: one port serves HTTPS and TLS-PSK, and a new certificate is 
     (outcome) => outcome === 'second 200',
     20_000,
   );
+});
+
+test('certificates: health and metrics report the expiry of the one in use, until it is renewed', async () => {
+  using folder = temporaryFolder();
+  const first = certificateOf('first');
+  const tls = { certFile: join(folder.path, 'cert.pem'), keyFile: first.keyFile };
+  // It has the key of `first`.
+  cpSync(new URL('../../fixtures/certificates/expired.pem', import.meta.url), tls.certFile);
+  const options = { secret, access: 'open', tls } as const;
+  await using node = await createNode({ id: 'n1', dataDir: join(folder.path, 'data'), ...options });
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: node.url }, ...options });
+  const reported = async () => ({
+    at: (await node.health()).nodes[0]?.certificateExpiresAt,
+    series: (await (await fetch(`${gateway.urls[0]}/metrics`)).text()).match(/^mendlog_certificate.*/gm),
+  });
+  const seriesOf = (value: number) => [
+    `mendlog_certificate_expiring{node="n1"} ${value}`,
+    `mendlog_certificate_expiring ${value}`,
+  ];
+  expect(await reported()).toEqual({ at: '2021-01-01T00:00:00.000Z', series: seriesOf(1) });
+  cpSync(first.certFile, tls.certFile);
+  await expect.poll(reported, { timeout: 20_000 }).toEqual({ at: undefined, series: seriesOf(0) });
 });
 
 test('certificates: when client certificates are required, clients without a valid one are rejected', async () => {

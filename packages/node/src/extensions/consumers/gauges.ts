@@ -3,8 +3,9 @@
 import { cursorPages, LIMITS } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { endsWithin } from '@mendlog/transport/timed-waits';
 import type { Metric } from '../../api/metrics/metric-text.ts';
-import { RequestCaller } from '../../protocol/request-caller.ts';
+import { LOCAL_CALLER } from '../../protocol/request-caller.ts';
 import type { ConsumerState } from './messages.ts';
 import type { HeadSources } from './partition-heads.ts';
 import type { ConsumerRegistry } from './serve-leases-and-commits.ts';
@@ -20,6 +21,9 @@ const GAUGES: readonly (readonly [string, string, (consumer: ConsumerState) => n
 ];
 
 const SCRAPE_MS_MAX = 2000;
+/** A listing that took longer than a scrape waits is reused this many times as long, up to REST_MS_MAX. */
+const REST_FACTOR = 5;
+const REST_MS_MAX = 120_000;
 
 interface GaugeSources extends HeadSources {
   readonly runtime: Runtime;
@@ -27,13 +31,27 @@ interface GaugeSources extends HeadSources {
 }
 
 export function consumerGauges(sources: GaugeSources): Metric[] {
-  // The gauges of one scrape share a listing.
-  let listing: Promise<readonly ConsumerState[]> | undefined;
-  const listed = () => {
-    listing ??= coordinatedConsumers(sources).finally(() => {
-      listing = undefined;
-    });
-    return listing;
+  const { runtime, store, peers, placement, registry } = sources;
+  let latest: readonly ConsumerState[] = [];
+  let listing: Promise<void> | undefined;
+  let restsUntilMs = 0;
+  const update = async (): Promise<void> => {
+    const beganMs = runtime.now();
+    // A scrape must not fail, for example without a quorum.
+    latest = await allConsumers(registry).catch(() => []);
+    const tookMs = runtime.now() - beganMs;
+    if (tookMs > SCRAPE_MS_MAX) restsUntilMs = runtime.now() + Math.min(REST_FACTOR * tookMs, REST_MS_MAX);
+    listing = undefined;
+  };
+  /** Resolves to a complete listing: the one before, if a new one takes too long. */
+  const listed = async (): Promise<readonly ConsumerState[]> => {
+    const coordinator = peers.fitness.coordinatorAmong(placement.replicaSet(CONSUMERS_PARTITION));
+    if (coordinator !== peers.self || store.head(CONSUMERS_PARTITION) === 0) latest = [];
+    else if (runtime.now() >= restsUntilMs) {
+      listing ??= update();
+      await endsWithin(runtime, SCRAPE_MS_MAX, listing);
+    }
+    return latest;
   };
   return GAUGES.map(([name, help, sampleOf]) => ({
     name,
@@ -49,21 +67,9 @@ export function consumerGauges(sources: GaugeSources): Metric[] {
   }));
 }
 
-/**
- * Lists all consumers, or none if another node coordinates them. If a read fails, for example without a quorum, it
- * returns those listed so far, because a scrape must not fail.
- */
-async function coordinatedConsumers(sources: GaugeSources): Promise<ConsumerState[]> {
-  const { runtime, store, peers, placement, registry } = sources;
+async function allConsumers(registry: ConsumerRegistry): Promise<ConsumerState[]> {
   const all: ConsumerState[] = [];
-  const coordinator = peers.fitness.coordinatorAmong(placement.replicaSet(CONSUMERS_PARTITION));
-  if (coordinator !== peers.self || store.head(CONSUMERS_PARTITION) === 0) return all;
-  const caller = new RequestCaller(undefined, runtime.now() + SCRAPE_MS_MAX, { clock: runtime });
-  const pages = cursorPages((after) =>
-    registry
-      .list({ prefix: '', after, limit: 1000 }, caller)
-      .catch(() => ({ consumers: [], next: undefined })),
-  );
+  const pages = cursorPages((after) => registry.list({ prefix: '', after, limit: 1000 }, LOCAL_CALLER));
   // A pattern has a position in each of its partitions, however many those are.
   for await (const { consumers } of pages)
     all.push(...consumers.filter(({ lag }) => all.length < LIMITS.consumersMax || lag !== 0));

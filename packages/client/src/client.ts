@@ -123,8 +123,8 @@ export interface Client extends AsyncDisposable {
    * Processes that use the same name share the partitions. Resolves and rejects like `partition.consumeEach()`,
    * except that a partition that the token may not consume is reported to `onError`, and tried again each minute.
    *
-   * Each process counts `attemptsMax` by itself. A new partition is listed with its lag from its first turn, and records
-   * that are removed before that turn are a gap. Removing a position makes the next run a first one in all partitions
+   * Each process counts `attemptsMax` by itself. In a partition that is newer than the consumer, any record that is
+   * trimmed before it is handled is a gap. Removing a position makes the next run a first one in all partitions
    * without a position: earlier trims there are no gaps, and if no position is left, `from` applies again. One name can
    * run with 256 KiB of different names and patterns over time, and then gets TOO_LARGE.
    */

@@ -103,14 +103,14 @@ async function caughtUpWith(client: Client, pattern: string, name: string) {
 test('consume: a stopped pattern is listed in the partitions that were written since, on any page', async () => {
   await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
   const client = cluster.client('n1');
-  await client.partition('job').append(1);
+  for (const name of ['job', 'job-done']) await client.partition(name).append(1);
   await caughtUpWith(client, 'job*', 'totals');
   // Names and IDs sort differently where one name begins another.
   const names = Array.from({ length: 300 }, (_, i) => [`job${i}`, `job${i}-a`]).flat();
   await Promise.all(
     [...names, 'job-dropped', 'other'].map((name) => client.partition(name).appendAll([1, 2])),
   );
-  await client.partition('job-dropped').drop();
+  for (const name of ['job-done', 'job-dropped']) await client.partition(name).drop();
   await client.partition('job7').trim(2);
 
   const expected = ['job', ...names]

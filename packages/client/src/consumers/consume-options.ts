@@ -52,8 +52,8 @@ export interface ConsumeOptions {
    */
   readonly onError?: ((error: unknown) => void) | undefined;
   /**
-   * Called when a trim or purge may have removed records that were not handled, and the consumer continues. Without
-   * this callback, the call rejects with RECORDS_MISSED.
+   * Called when a trim, purge or drop may have removed records that were not handled, and the consumer continues. Without
+   * this callback, the call rejects with RECORDS_MISSED, except after a drop, which discards the partition on purpose.
    */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Like `onGap`, for each record of which no replica has an intact copy. */

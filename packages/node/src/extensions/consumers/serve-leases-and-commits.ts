@@ -15,6 +15,7 @@ import {
   consumerId,
   type IdsRequest,
   mergePages,
+  PATTERN_GENERATION,
   type Progress,
   partitionOf,
   READ_CONSUMERS_MAX,
@@ -212,10 +213,14 @@ export class ConsumerRegistry {
     const found = await this.stored.read(ids, caller);
     const all = ids.map((id, i) => [id, found[i] ?? newPosition('start', undefined)] as const);
     const isSelected = new Set(selected.ids);
-    // Without a position, a consumer is listed only where something has awaited it.
-    const consumers = (await this.#states(all, caller)).filter(
-      ({ lag, missed }, i) => found[i] !== undefined || (isSelected.has(ids[i] as string) && (lag || missed)),
-    );
+    const consumers = (await this.#states(all, caller)).filter(({ partitionId, lag, missed }, i) => {
+      // Without a position, a consumer is listed only where something has awaited it.
+      if (found[i] === undefined) return isSelected.has(ids[i] as string) && (lag || missed);
+      // A pattern's position outlives a drop, to continue if the name is written again.
+      const droppedTo = this.polls.droppedTo(partitionId);
+      const isGone = droppedTo > 0 && lag === 0 && !missed && found[i].position <= droppedTo;
+      return found[i].generation !== PATTERN_GENERATION || !isGone;
+    });
     return { consumers, next };
   }
 

@@ -211,7 +211,7 @@ describe('job control', { timeout: 90_000 }, () => {
     const next = await jobWhere(admin, ({ isPaused }) => isPaused === true);
     await cluster.stop('n2');
     const { stdout, stderr } = await runMendlog(['status', '--cluster', cluster.urlOf('n1')]);
-    expect(stdout).toContain('its recovery waits for n1, n2 (down); 1 repair job paused');
+    expect(stdout).toContain('its recovery waits for n2 (down); 1 repair job paused');
     expect(stderr).toContain(`mendlog jobs resume ${next.id}`);
     await cluster.start('n2');
     await admin.resumeRepair();

@@ -76,8 +76,9 @@ base_images() {
   supported_node
   cached "$cache/base-image" "$(node --version; cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" node "$cache/node/26"
   command -v cargo >/dev/null || die 'install Rust from https://rustup.rs'
-  cached "$cache/rust-image" "$(rustc --version; cat scripts/make-base-image.sh crates/Cargo.lock | sha256sum)" \
-    scripts/make-base-image.sh "$cache/rust-image" rust "$(rustc --print sysroot)"
+  cached "$cache/previous-release" "$previous_release" unpack_previous_release
+  cached "$cache/rust-image" "$previous_release $(rustc --version; cat scripts/make-base-image.sh crates/Cargo.lock | sha256sum)" \
+    scripts/make-base-image.sh "$cache/rust-image" rust "$(rustc --print sysroot)" "$cache/previous-release"
 }
 
 # The release from which the tests of Docker and Kubernetes upgrade.
@@ -131,7 +132,6 @@ install() {
       need openssl openssl
       base_images
       cached "$cache/engines" "$(cat /etc/debian_version scripts/unpack-engines.sh)" scripts/unpack-engines.sh "$cache/engines"
-      cached "$cache/previous-release" $previous_release unpack_previous_release
       cached "$cache/image-npm" "$previous_release $(grep -h '' package{,-lock}.json ops/Dockerfile scripts/fill-npm-cache.sh | sha256sum)" \
         scripts/fill-npm-cache.sh "$cache/image-npm" "$cache/node/26" . "$cache/previous-release"
       conda_environment "$cache/compose" docker-compose=2.40.1

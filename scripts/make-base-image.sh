@@ -3,7 +3,9 @@
 # uses the Debian mirror of this machine, and needs root.
 #
 #   scripts/make-base-image.sh DIRECTORY node NODE_PREFIX
-#   scripts/make-base-image.sh DIRECTORY rust RUST_SYSROOT    with the crates of Cargo.lock, so that cargo needs no network
+#   scripts/make-base-image.sh DIRECTORY rust RUST_SYSROOT OTHER_CHECKOUT
+#
+# The Rust image has the crates that this checkout and the other one need, so that cargo needs no network.
 set -euo pipefail
 
 debian_mirror() {
@@ -22,7 +24,8 @@ mkdir -p "$root"
 if [[ $2 == rust ]]; then
   install_debian --include=gcc,libc6-dev
   mkdir "$root/.cargo"
-  cargo vendor --locked --quiet --manifest-path "$(dirname "${BASH_SOURCE[0]}")/../crates/Cargo.toml" "$root/vendor"
+  cargo vendor --locked --quiet --manifest-path "$(dirname "${BASH_SOURCE[0]}")/../crates/Cargo.toml" \
+    --sync "$4/crates/Cargo.toml" "$root/vendor"
   printf '%s\n' 'source.crates-io.replace-with = "vendored"' 'source.vendored.directory = "/vendor"' >"$root/.cargo/config.toml"
 else
   install_debian --include=libatomic1

@@ -115,7 +115,8 @@ test('1,000 tenants: each event is handled once through a rolling deploy, and at
   const untilWritten = (count: number, from = events) =>
     eventually('writes', () => events >= from + count, Boolean, WRITES_DEADLINE_MS);
 
-  await Promise.all(Array.from({ length: TENANTS }, (_, tenant) => write(tenant, 20)));
+  for (let first = 0; first < TENANTS; first += BUSY)
+    await Promise.all(Array.from({ length: BUSY }, (_, i) => write(first + i, 20)));
   await underLoad(async () => {
     for (const id of IDS) {
       await untilWritten(400);

@@ -64,15 +64,16 @@ test('pino transport: each line is stored once, although more responses are lost
 
 test('pino transport: at ONE, a retry succeeds on the last replica', async () => {
   await using cluster = await BareCluster.start(3);
-  await cluster.client('n1').partition('logs').append('first');
+  await cluster.client('n1').partition('logs').append('first', { consistency: 'ALL' });
   await cluster.stop('n2');
   await cluster.stop('n3');
-  loseResponses(1);
+  const link = loseResponses(1);
   await log({ nodes: [cluster.urlOf('n1')], consistency: 'ONE' });
   const page = await (await fetch(`${cluster.urlOf('n1')}/api/scan/logs?consistency=ONE`)).json();
-  // The retry has replaced the records of the first attempt, which had the ids 2 to 4.
-  expect(page.records.slice(-3)).toMatchObject([{ id: 5 }, { id: 6 }, { id: 7 }]);
-  expect(page.records).toHaveLength(4);
+  expect(link.lost).toBe(1);
+  expect(page.records).toMatchObject(['"first"', ...LINES].map((message) => ({ message })));
+  // The retry has replaced the first attempt, which began at the id 2. How many lines that had depends on the timing.
+  expect(page.records[1].id).toBeGreaterThan(2);
 });
 
 test('pino transport: a line whose outcome was unknown at the exit keeps its record', async () => {

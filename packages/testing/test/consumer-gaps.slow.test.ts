@@ -1,6 +1,7 @@
 // A consumer never passes records that were removed before it had handled them, unless it asks to.
 import { type Client, type ConsumeOptions, createClient, type Partition } from '@mendlog/client';
-import { cursorPages } from '@mendlog/core';
+import { cursorPages, preferenceList } from '@mendlog/core';
+import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, test } from 'vitest';
 
@@ -128,6 +129,23 @@ test('consume: a stopped pattern is listed in the partitions that were written s
   expect(await client.consumers.list({ partition: 'job7' })).toMatchObject([{ isActive: false, missed: 2 }]);
   expect(await client.consumers.list({ partition: 'job-unwritten' })).toEqual([]);
   await expect(caughtUpWith(client, 'job7*', 'totals')).rejects.toMatchObject({ code: 'RECORDS_MISSED' });
+});
+
+test('consume: a listing is complete or refused, whichever nodes are down', async () => {
+  await using cluster = await BareCluster.start(5);
+  const client = cluster.client('n1');
+  await caughtUpWith(client, 'job*', 'totals');
+  await Promise.all(Array.from({ length: 50 }, (_, i) => client.partition(`job${i}`).append(1)));
+  const replicas = preferenceList(CONSUMERS_PARTITION, cluster.ids, 3).primaries;
+  const [first = '', second = ''] = cluster.ids.filter((id) => !replicas.includes(id));
+  const listed = () => cluster.ask(replicas[0] ?? '', (call) => call.consumers.list.query({}));
+  await cluster.stop(first);
+  expect((await listed()).consumers).toHaveLength(50);
+  await cluster.stop(second);
+  await expect(listed()).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+    message: expect.stringContaining(`${first}, ${second} cannot be reached`),
+  });
 });
 
 test('consume: a pattern does not lag in the partitions that its token cannot read', async () => {

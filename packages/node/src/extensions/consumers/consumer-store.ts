@@ -72,6 +72,12 @@ export interface StoredPattern {
   readonly readable: readonly string[];
 }
 
+export interface KeyedPattern {
+  readonly key: string;
+  readonly name: string;
+  readonly pattern: StoredPattern;
+}
+
 export const PATTERN_GENERATION = 'pattern';
 const PATTERN_PREFIX = 'pattern/';
 
@@ -140,24 +146,17 @@ export class ConsumerStore {
     return firstOf(wanted, (page) => this.ids(page));
   }
 
-  /** Lists the keys of the consumers over patterns that begin with the prefix. */
-  patternKeys(prefix: string, caller?: RequestCaller): Promise<string[]> {
-    return this.firstIds({ prefix, limit: Number.POSITIVE_INFINITY }, caller, PATTERN_PREFIX);
-  }
-
-  /** Reads all consumers over patterns. Rejects like a range read. */
-  async patterns(caller?: RequestCaller): Promise<(StoredPattern & { readonly name: string })[]> {
-    const range = { prefix: PATTERN_PREFIX, limit: LIMITS.rangesMax };
+  /** Reads the consumers over patterns whose keys begin with the prefix. Rejects like a range read. */
+  async patterns(prefix: string, caller?: RequestCaller): Promise<KeyedPattern[]> {
+    const range = { prefix: PATTERN_PREFIX + prefix, limit: LIMITS.rangesMax };
     const pages = cursorPages((after) =>
       this.#records.entries(CONSUMERS_PARTITION, { ...range, after }, 'QUORUM', caller),
     );
     return (await Array.fromAsync(pages)).flatMap(({ frames }) =>
       frames.flatMap((frame) => {
-        const [pattern, [, name = ''] = []] = [
-          jsonOf<StoredPattern>(frame),
-          readFrame(frame).key?.split('/'),
-        ];
-        return pattern === undefined ? [] : { ...pattern, name };
+        const key = (readFrame(frame).key ?? '').slice(PATTERN_PREFIX.length);
+        const pattern = jsonOf<StoredPattern>(frame);
+        return pattern === undefined ? [] : { key, name: key.slice(0, key.indexOf('/')), pattern };
       }),
     );
   }
@@ -219,7 +218,7 @@ export class ConsumerStore {
    */
   async count(caller?: RequestCaller): Promise<{ readonly ids: string[]; readonly used: number }> {
     const ids = await this.firstIds({ prefix: '', limit: Number.POSITIVE_INFINITY }, caller);
-    return { ids, used: ids.length + (await this.patternKeys('', caller)).length };
+    return { ids, used: ids.length + (await this.patterns('', caller)).length };
   }
 
   /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */

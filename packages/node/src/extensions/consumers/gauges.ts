@@ -69,7 +69,10 @@ export function consumerGauges(sources: GaugeSources): Metric[] {
 
 async function allConsumers(registry: ConsumerRegistry): Promise<ConsumerState[]> {
   const all: ConsumerState[] = [];
-  const pages = cursorPages((after) => registry.list({ prefix: '', after, limit: 1000 }, LOCAL_CALLER));
+  const patterns = await registry.stored.patterns('');
+  const pages = cursorPages((after) =>
+    registry.list({ prefix: '', after, limit: 1000 }, patterns, LOCAL_CALLER),
+  );
   // A pattern has a position in each of its partitions, however many those are.
   for await (const { consumers } of pages)
     all.push(...consumers.filter(({ lag }) => all.length < LIMITS.consumersMax || lag !== 0));

@@ -6,7 +6,7 @@ import type { Uses } from '../../replica/extension-host.ts';
 
 export type HeadSources = Uses<'store' | 'peers' | 'placement'>;
 
-type Heads = Map<string, { readonly head: number; readonly trimmedTo: number }>;
+export type Heads = Map<string, { readonly head: number; readonly trimmedTo: number }>;
 
 const NO_RECORDS = { from: VERSION_HIGHEST, to: VERSION_HIGHEST, limit: 1 };
 

@@ -40,10 +40,9 @@ export class PatternConsumers {
   async forget(partition: string, name: string): Promise<boolean> {
     const { stored } = this.#parts;
     let isFound = false;
-    for (const key of await stored.patternKeys(patternKey(name, undefined))) {
-      const pattern = await stored.pattern(key);
-      const started = pattern?.started.filter((selection) => !selects(selection, partition)) ?? [];
-      if (pattern === undefined || started.length === pattern.started.length) continue;
+    for (const { key, pattern } of await stored.patterns(patternKey(name, undefined))) {
+      const started = pattern.started.filter((selection) => !selects(selection, partition));
+      if (started.length === pattern.started.length) continue;
       this.#dispatchers.get(name)?.get(key)?.close();
       await stored.writePattern(
         key,

@@ -1,10 +1,10 @@
 /** Finds the partitions that a pattern's consumer has to look at: among all that exist, and then among those that change. */
-import { chunksOf, LIMITS, toMendlogError } from '@mendlog/core';
+import { chunksOf, toMendlogError } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { Uses } from '../../replica/extension-host.ts';
 import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX } from './consumer-store.ts';
 import type { DuePartitions } from './due-partitions.ts';
-import type { PatternWorker } from './pattern-worker.ts';
+import { type PatternWorker, patternsOf } from './pattern-worker.ts';
 import type { ReplicaStores } from './replica-stores.ts';
 
 export interface SweepParts extends Uses<'runtime' | 'records'> {
@@ -30,8 +30,7 @@ export async function sweepAndFollow(
 ): Promise<void> {
   const { runtime, records, stored, stores } = parts;
   const { name, workers, onPage, signal } = sweep;
-  const patterns = [...new Set(workers.flatMap(({ selection }) => selection.patterns))];
-  const request = { patterns: patterns.length > LIMITS.rangesMax ? ['*'] : patterns, sinceMs: 0 };
+  const request = { patterns: patternsOf(workers.map(({ selection }) => selection)), sinceMs: 0 };
   while (!signal.aborted) {
     try {
       for await (const { changes, completeMs } of records.tails.changes(request, signal)) {

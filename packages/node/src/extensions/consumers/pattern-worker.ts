@@ -1,4 +1,5 @@
 /** A process that runs a consumer over patterns, as its dispatcher sees it. */
+import { LIMITS } from '@mendlog/core';
 import { covers, seesPartition } from '@mendlog/core/cluster';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import type { OriginalCaller } from '../../protocol/identity.ts';
@@ -7,6 +8,12 @@ import type { TakeRequest } from './messages.ts';
 
 export function selects({ patterns, except }: Selection, partition: string): boolean {
   return patterns.some((one) => covers(one, partition)) && !except.some((one) => covers(one, partition));
+}
+
+/** Returns patterns that match at least the selected partitions, and are few enough for one call. */
+export function patternsOf(selections: readonly Selection[]): string[] {
+  const patterns = new Set(selections.flatMap((selection) => selection.patterns));
+  return patterns.size > LIMITS.rangesMax ? ['*'] : [...patterns];
 }
 
 /** Whether a partition may be in both selections. */

@@ -14,7 +14,7 @@ export const consumerCalls = {
    * place in this store. Throws NO_VOTE while recovering.
    */
   handledTo: query(PartitionOnly.extend({ cursor: CursorShape, to: Counter })).returns<number | null>(),
-  /** Returns the first matching partitions that were ever written to this replica. */
+  /** Returns the first matching partitions that were ever written to this replica. Throws NO_VOTE while recovering. */
   writtenNames: query(
     z.object({ patterns: z.array(z.string()).max(LIMITS.rangesMax), after: z.string() }),
   ).returns<string[]>(),

@@ -2,27 +2,27 @@
  * Lists the partitions that the consumers over patterns select. A consumer stores a position only at its first turn at a
  * partition, but it lags there, and can miss records, from the first write on.
  */
-import { LIMITS, PARTITION_NAME_PATTERN, type Store } from '@mendlog/core';
+import { MendlogError, PARTITION_NAME_PATTERN } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
+import { majorityOf } from '@mendlog/core/quorum';
 import { matching } from '../../common/matching-partitions.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import {
-  type ConsumerStore,
   consumerId,
   type IdsPage,
   type IdsRequest,
+  type KeyedPattern,
   mergePages,
   partitionOf,
   READ_CONSUMERS_MAX,
 } from './consumer-store.ts';
-import { selects } from './pattern-worker.ts';
+import { patternsOf, selects } from './pattern-worker.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
 
-interface SelectionSources extends Uses<'store'> {
+interface SelectionSources extends Uses<'store' | 'recovery' | 'placement'> {
   readonly peers: ConsumerPeers;
-  readonly stored: ConsumerStore;
 }
 
 interface NamesRequest {
@@ -33,16 +33,16 @@ interface NamesRequest {
 /** A page of the IDs that the consumers' positions have or will have. Some may name a partition that does not exist. */
 export async function selectedIds(
   sources: SelectionSources,
+  consumers: readonly KeyedPattern[],
   { prefix, after = '' }: IdsRequest,
   caller: RequestCaller,
 ): Promise<IdsPage> {
-  const consumers = await sources.stored.patterns(caller);
-  const patterns = [...new Set(consumers.flatMap(({ started }) => started.flatMap((one) => one.patterns)))];
+  const patterns = patternsOf(consumers.flatMap(({ pattern }) => pattern.started));
   const { ids: partitions, next } =
     prefix === '' && patterns.length > 0
       ? await namesInCluster(sources, { patterns, after }, caller)
       : { ids: [partitionOf(prefix)], next: undefined };
-  const ids = consumers.flatMap(({ name, started, readable }) =>
+  const ids = consumers.flatMap(({ name, pattern: { started, readable } }) =>
     partitions
       .filter((one) => started.some((selection) => selects(selection, one)))
       .filter((one) => readable.some((pattern) => covers(pattern, one)) && !isInternalPartition(one))
@@ -51,24 +51,33 @@ export async function selectedIds(
   return { ids: ids.filter((id) => id > after), next };
 }
 
-/** The first names that can begin an ID after `after`, from the nodes that respond. */
+/**
+ * The first names that can begin an ID after `after`. Rejects with UNAVAILABLE if so many nodes are missing that they alone
+ * may have acknowledged a partition's writes.
+ */
 async function namesInCluster(
-  { store, peers }: SelectionSources,
-  { patterns, after }: NamesRequest,
+  sources: SelectionSources,
+  request: NamesRequest,
   caller: RequestCaller,
 ): Promise<IdsPage> {
-  const request = { patterns: patterns.length > LIMITS.rangesMax ? ['*'] : patterns, after };
-  const others = peers.worthWaitingFor(peers.nodeIds).filter((node) => node !== peers.self);
-  const theirs = others.map((node) =>
-    peers
-      .connectionTo(node)
-      .call.peer.writtenNames.query(request, forwardedFor(caller))
-      .catch(() => []),
+  const [{ peers, placement }, { after }] = [sources, request];
+  const missing = new Set(peers.nodeIds);
+  const pages: IdsPage[] = [];
+  await Promise.allSettled(
+    peers.worthWaitingFor(peers.nodeIds).map(async (node) => {
+      const ids =
+        node === peers.self
+          ? writtenNames(sources, request)
+          : await peers.connectionTo(node).call.peer.writtenNames.query(request, forwardedFor(caller));
+      pages.push({ ids, next: ids[READ_CONSUMERS_MAX - 1] });
+      missing.delete(node);
+    }),
   );
-  const pages = [writtenNames(store, request), ...(await Promise.all(theirs))].map((ids) => ({
-    ids,
-    next: ids[READ_CONSUMERS_MAX - 1],
-  }));
+  if (missing.size >= majorityOf(placement.replicationFactor))
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `the partitions of the consumers over patterns cannot be listed: ${[...missing].join(', ')} cannot be reached or are still recovering`,
+    );
   const { ids, next } = mergePages(pages, READ_CONSUMERS_MAX);
   // The name `a` sorts before `a-b`, but the ID `a/x` after it.
   const shorter = Array.from(after, (_, i) => after.slice(0, i + 1));
@@ -76,7 +85,11 @@ async function namesInCluster(
 }
 
 /** The first matching partitions of this node's store, including those that retention has emptied. */
-export function writtenNames(store: Store, { patterns, after }: NamesRequest): string[] {
+export function writtenNames(
+  { store, recovery }: SelectionSources,
+  { patterns, after }: NamesRequest,
+): string[] {
+  if (!recovery.isInSync) throw new MendlogError('NO_VOTE', 'the node is recovering');
   return matching(patterns, (prefix) => store.summaries({ prefix, after }))
     .map(({ partition }) => partition)
     .take(READ_CONSUMERS_MAX)

@@ -14,6 +14,7 @@ import {
   ConsumerStore,
   consumerId,
   type IdsRequest,
+  type KeyedPattern,
   mergePages,
   PATTERN_GENERATION,
   type Progress,
@@ -25,7 +26,7 @@ import { newPosition } from './first-run.ts';
 import { LeaseElection } from './lease-election.ts';
 import { LeasePolls } from './lease-polls.ts';
 import type { ConsumerState, RenewRequest } from './messages.ts';
-import { partitionHeads } from './partition-heads.ts';
+import { type Heads, partitionHeads } from './partition-heads.ts';
 import { PatternConsumers } from './pattern-consumers.ts';
 import type { ConsumerPeers } from './peer-calls.ts';
 import { committed, isAhead, type Lease, leaseOf, missedOf, refusalOf } from './positions.ts';
@@ -33,7 +34,7 @@ import { ReplicaStores } from './replica-stores.ts';
 import { selectedIds } from './selected-partitions.ts';
 
 export interface ConsumerRegistryOptions
-  extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey'> {
+  extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey' | 'recovery'> {
   readonly peers: ConsumerPeers;
   readonly drops: { droppedTo(partition: string): Promise<number> };
 }
@@ -161,7 +162,8 @@ export class ConsumerRegistry {
         : this.#start(named, to, { principal: found.principal }, caller),
     );
     this.patterns.revoke(partitionId, named.name);
-    const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
+    const heads = await partitionHeads(this.#options, [partitionId], caller);
+    const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], heads, caller);
     return state as ConsumerState;
   }
 
@@ -202,38 +204,43 @@ export class ConsumerRegistry {
   /** A page of consumers, in order of `PARTITION/NAME`. The prefix is `PARTITION/`, or empty for all. */
   async list(
     request: IdsRequest,
+    patterns: readonly KeyedPattern[],
     caller: RequestCaller,
   ): Promise<{ readonly consumers: ConsumerState[]; readonly next: string | undefined }> {
     const limit = Math.min(request.limit, READ_CONSUMERS_MAX);
     const [positions, selected] = await Promise.all([
       this.stored.ids({ ...request, limit }, caller),
-      selectedIds({ ...this.#options, stored: this.stored }, request, caller),
+      selectedIds(this.#options, patterns, request, caller),
     ]);
     const { ids, next } = mergePages([positions, selected], limit);
-    const found = await this.stored.read(ids, caller);
-    const all = ids.map((id, i) => [id, found[i] ?? newPosition('start', undefined)] as const);
+    const [found, heads] = await Promise.all([
+      this.stored.read(ids, caller),
+      partitionHeads(this.#options, [...new Set(ids.map(partitionOf))], caller),
+    ]);
     const isSelected = new Set(selected.ids);
-    const consumers = (await this.#states(all, caller)).filter(({ partitionId, lag, missed }, i) => {
-      // Without a position, a consumer is listed only where something has awaited it.
-      if (found[i] === undefined) return isSelected.has(ids[i] as string) && (lag || missed);
+    const listed = ids.flatMap((id, i): [string, Progress][] => {
+      const [progress, partition] = [found[i], partitionOf(id)];
+      const [head, droppedTo] = [heads.get(partition)?.head, this.polls.droppedTo(partition)];
+      const isEmpty = head !== undefined && head <= droppedTo;
+      if (progress === undefined)
+        return isSelected.has(id) && head !== undefined && !isEmpty
+          ? [[id, newPosition('start', undefined)]]
+          : [];
       // A pattern's position outlives a drop, to continue if the name is written again.
-      const droppedTo = this.polls.droppedTo(partitionId);
-      const isGone = droppedTo > 0 && lag === 0 && !missed && found[i].position <= droppedTo;
-      return found[i].generation !== PATTERN_GENERATION || !isGone;
+      return progress.generation === PATTERN_GENERATION && isEmpty && droppedTo > 0 ? [] : [[id, progress]];
     });
-    return { consumers, next };
+    return { consumers: await this.#states(listed, heads, caller), next };
   }
 
   async #states(
     found: readonly (readonly [string, Progress])[],
+    heads: Heads,
     caller: RequestCaller,
   ): Promise<ConsumerState[]> {
     const restrictions = await this.stored.restrictions(
       found.map(([id]) => id),
       caller,
     );
-    const partitions = [...new Set(found.map(([id]) => partitionOf(id)))];
-    const heads = await partitionHeads(this.#options, partitions, caller);
     return found.map(([id, progress], i) => {
       const [partitionId = '', name = ''] = id.split('/');
       const [tokens, known, isActive] = [

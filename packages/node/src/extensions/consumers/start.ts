@@ -45,9 +45,9 @@ export function startConsumers(
     census,
     handlers: {
       consumers: {
-        list({ partitionId, cursor: after, limit }, caller) {
+        async list({ partitionId, cursor: after, limit }, caller) {
           const prefix = partitionId === undefined ? '' : consumerId(partitionId, '');
-          return registry.list({ prefix, after, limit }, caller);
+          return await registry.list({ prefix, after, limit }, await stored.patterns('', caller), caller);
         },
         reset: ({ to, ...named }, caller) => registry.reset(named, to, caller),
         restrict: (input, caller) => registry.restrict(input, input.tokens, caller).then(() => input),
@@ -63,7 +63,7 @@ export function startConsumers(
     },
     peerHandlers: {
       handledTo: (request, caller) => limit.handledHere(request, caller),
-      writtenNames: (request) => writtenNames(host.store, request),
+      writtenNames: (request) => writtenNames(host, request),
       leaseVote: (request) => registry.election.vote(request),
     },
     gauges: consumerGauges({ ...host, registry }),

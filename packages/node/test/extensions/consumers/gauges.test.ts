@@ -21,7 +21,7 @@ function gauges(state: { pageMs: number; lag: number; failsAt?: number }) {
     store: { head: () => 1 },
     peers: { self: 'a', fitness: { coordinatorAmong: () => 'a' } },
     placement: { replicaSet: () => ['a'] },
-    registry: { list },
+    registry: { list, stored: { patterns: async () => [] } },
   } as never);
   const scrape = async () => {
     const [samples = []] = await Promise.all([lag?.samples(), vi.advanceTimersByTimeAsync(2000)]);

@@ -102,7 +102,11 @@ test('partition restore: it resumes from the same backup, unless the partition o
   expect(await restore('copy')).toMatchObject({ id, records: 3000 });
   expect(await exported(client, 'copy')).toBe(lines.replace('"logs"', '"copy"'));
 
+  // As by a node that has not heard of the restore.
+  const { waitFor } = (await client.partition('written').details()) ?? {};
+  await client.partition('written').update({ waitFor: null });
   const written = await client.partition('written').append('new');
+  await client.partition('written').update({ waitFor });
   await expect(restore('written')).rejects.toThrow('was written to');
   expect(await client.partition('written').read(written.id)).toMatchObject({ value: 'new' });
   await client.partition('trimmed').trim(5);
@@ -117,3 +121,50 @@ test('partition restore: it resumes from the same backup, unless the partition o
   expect(await client.partition('another').details()).toMatchObject({ records: 1 });
   expect(await restoredRecords()).toEqual(partial);
 });
+
+test.each(['logs', 'logs@serial'])(
+  'partition restore: %s refuses every kind of write until it has ended',
+  async (name) => {
+    using folder = temporaryFolder();
+    await using cluster = await startCluster();
+    const { client } = cluster;
+    await fill(client, name, 3000);
+    const lines = await exported(client, name);
+    await backupCluster(client, { to: folder.path });
+    const restore = (into: string, more = {}) =>
+      restorePartition(client, { from: folder.path, partition: name, into, ...more });
+    const [copy, abandoned] = [client.partition(`new-${name}`), client.partition(`abandoned-${name}`)];
+    for (const { name: into } of [copy, abandoned]) {
+      const stop = new AbortController();
+      await expect(restore(into, { signal: stop.signal, onProgress: () => stop.abort() })).rejects.toThrow(
+        'aborted',
+      );
+    }
+
+    const refused = [
+      copy.append(1),
+      copy.append(1, { consistency: 'ANY' }),
+      copy.append(1, { idempotencyKey: 'once' }),
+      copy.put('key', 1),
+      copy.delete('key'),
+      ...(name === 'logs' ? [] : [copy.put('other', 1, { ifAbsent: true })]),
+    ].map((write) =>
+      expect(write).rejects.toMatchObject({
+        code: 'OVERLOADED',
+        message: expect.stringContaining('its restore'),
+      }),
+    );
+    await Promise.all([...refused, client.partition('beside').append(1)]);
+    for (const url of cluster.urls) {
+      const body = JSON.stringify({ partitionId: copy.name, message: 'new' });
+      expect((await fetch(`${url}/api/write`, { method: 'POST', body })).status).toBe(503);
+    }
+
+    await restore(copy.name);
+    expect(await exported(client, copy.name)).toBe(lines.replace(`"${name}"`, `"${copy.name}"`));
+    expect(await copy.append(2, { idempotencyKey: 'once' })).toMatchObject({ id: 3001 });
+    await abandoned.drop();
+    await abandoned.append(1);
+    expect(await all(abandoned.scan())).toMatchObject([{ value: 1 }]);
+  },
+);

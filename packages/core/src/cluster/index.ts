@@ -63,6 +63,7 @@ export {
 } from './catalog/entry-content.ts';
 export { LOG_FORMAT_LENGTHS_MAX } from './catalog/log-format.ts';
 export { mergePartitions } from './catalog/merge-partitions.ts';
+export { backupBeingRestored, refusalDuringRestore, restoreMarker } from './catalog/restore-marker.ts';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.ts';
 export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/median-time.ts';
 export type { ClockReading } from './clock/trusted-time.ts';

@@ -38,7 +38,7 @@ export const ERROR_CODES = {
   REQUEST_TIMEOUT: { httpStatus: 408, retryable: true },
   /** The token or IP address exceeded its rate limit. The request had no effect. */
   RATE_LIMITED: { httpStatus: 429, retryable: true },
-  /** A queue is full. Nothing was written; retry later. */
+  /** A queue is full, or the partition is being restored. Nothing was written; retry later. */
   OVERLOADED: { httpStatus: 503, retryable: true },
   /** Stored or received bytes are not in the documented format. */
   MALFORMED: { httpStatus: 400, retryable: false },

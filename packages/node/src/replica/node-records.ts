@@ -15,8 +15,9 @@ import {
   type VersionRange,
   withoutErasers,
 } from '@mendlog/core';
+import { refusalDuringRestore } from '@mendlog/core/cluster';
 import { type ExpirySources, expiryOf, holdsBallots } from '@mendlog/core/extensions';
-import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
+import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.ts';
 import type { FoundingZones } from '../cluster/moves/founding-zones.ts';
 import type { CommonParts } from '../peers/common-parts.ts';
@@ -66,12 +67,18 @@ const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): NodeRecords {
   const { peers, catalog, quorumWrites, keyReads, ranges, survey, foundingZones } = options;
+  const refusalOf = ({ partition }: { readonly partition: string }) =>
+    refusalDuringRestore(partition, catalog.optionsOf(partition));
+  const isOrdinary = (group: PackedGroup): boolean =>
+    !isSerialPartition(group.partition) && !holdsBallots(group.partition) && refusalOf(group) === undefined;
   const coordinate: NodeRecords['coordinate'] = (groups, how, caller) => {
     if (groups.every(isOrdinary)) return quorumWrites.write(groups, how, caller);
     const ordinary = quorumWrites.write(groups.filter(isOrdinary), how, caller);
     let count = 0;
     return Promise.all(
       groups.map(async (group) => {
+        const refusal = refusalOf(group);
+        if (refusal !== undefined) return refusedWrite(refusal);
         if (!isOrdinary(group)) return await options.serial().writeGroup(group, how, caller);
         const index = count++;
         return (await ordinary)[index] as WriteOutcome;
@@ -101,7 +108,12 @@ export function nodeRecords(options: NodeRecordsOptions): NodeRecords {
             }),
       ),
 
-    appendOnce: (append, caller) => foundingZones.whenApplied(() => options.appendOnce(append, caller)),
+    appendOnce(append, caller) {
+      // Once its key is claimed, an append would wait for the refusal to pass.
+      const refusal = refusalOf(append);
+      if (refusal !== undefined) return Promise.reject(refusal);
+      return foundingZones.whenApplied(() => options.appendOnce(append, caller));
+    },
 
     writeAll: (writes, caller) => foundingZones.whenApplied(() => options.serial().writeAll(writes, caller)),
     head: (partition, caller) => options.serial().head(partition, caller),
@@ -144,10 +156,6 @@ export function nodeRecords(options: NodeRecordsOptions): NodeRecords {
 
     tails: options.tails,
   };
-}
-
-function isOrdinary({ partition }: PackedGroup): boolean {
-  return !isSerialPartition(partition) && !holdsBallots(partition);
 }
 
 function isFirstRetry({ bytes }: PackedGroup): boolean {

@@ -3,6 +3,7 @@
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
+import { backupBeingRestored } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
@@ -20,7 +21,7 @@ import {
 } from './manifest.ts';
 import { type BackupAttempt, type BackupContents, publishBackup } from './publish-backup.ts';
 import { backUpReceipts, saveReceiptsOf } from './receipts.ts';
-import { backupBeingRestored, RestoreMarkers } from './restore-markers.ts';
+import { RestoreMarkers } from './restore-markers.ts';
 import { rulesOf } from './retention-rules.ts';
 import { continues, foundersOf } from './same-cluster.ts';
 import { backupSmallPartitions } from './small-partitions.ts';

@@ -1,13 +1,8 @@
-/**
- * Markers that record which backup a cluster or a partition is restored from. A cluster's markers are keys in the
- * consumers' internal partition.
- */
+/** Markers that record which backup a cluster is restored from. They are keys in the consumers' internal partition. */
 import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import type { PartitionOptions } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { ClusterCalls } from '../cluster/cluster-calls.ts';
-import { sha256Of } from './chunks.ts';
 import type { Manifest } from './manifest.ts';
 
 const UNFINISHED = 'restore';
@@ -15,19 +10,6 @@ const FINISHED = 'restored';
 const LOADED = 'restore-loaded';
 const FOUNDERS = 'restored-founders';
 const QUORUM = { consistency: 'QUORUM' } as const;
-
-/**
- * Returns the marker for the restore of a single partition. It is stored as the partition's `waitFor` option, so it is
- * created and dropped together with the partition.
- */
-export function partitionMarker(id: string, source: string): string {
-  return `restore.${id}.${sha256Of(source).slice(0, 16)}`;
-}
-
-/** Returns the ID of the backup from which a partition is being restored, or undefined if it has no marker. */
-export function backupBeingRestored(options: PartitionOptions | undefined): string | undefined {
-  return /^restore\.(.+)\.[0-9a-f]{16}$/.exec(options?.waitFor ?? '')?.[1];
-}
 
 export class RestoreMarkers {
   readonly #keys: Partition<string>;

@@ -14,7 +14,7 @@ import {
   namesOf,
   readFrame,
 } from '@mendlog/core';
-import type { PartitionOptions } from '@mendlog/core/cluster';
+import { backupBeingRestored, type PartitionOptions, restoreMarker } from '@mendlog/core/cluster';
 import { type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Described } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.ts';
@@ -24,7 +24,7 @@ import { ClusterTarget } from '../import/cluster-target.ts';
 import { SourceErasures } from '../import/source-erasures.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 import { openStore } from '../stores/open-store.ts';
-import { readChunk } from './chunks.ts';
+import { readChunk, sha256Of } from './chunks.ts';
 import {
   BACKUPS,
   type BackedUpPartition,
@@ -40,7 +40,6 @@ import { fittedOptions, PartitionLoader } from './partition-loader.ts';
 import { ErasedRecords } from './receipts.ts';
 import type { ClusterRestoreOptions } from './restore-cluster.ts';
 import { restoreConsumers } from './restore-consumers.ts';
-import { backupBeingRestored, partitionMarker } from './restore-markers.ts';
 import { rulesOf } from './retention-rules.ts';
 
 export interface PartitionRestoreOptions extends Omit<ClusterRestoreOptions, 'tokens'> {
@@ -103,7 +102,7 @@ export async function restorePartition(
     chunksOf(found).length > 0 &&
     (found.options?.retention ?? ruleFor(manifest.rules ?? [], partition)) !== undefined;
   const backedUp = { ...found, name: into };
-  const marker = partitionMarker(manifest.id, partition);
+  const marker = restoreMarker(manifest.id, sha256Of(partition).slice(0, 16));
   const expectOwn = (current: Described): Described => {
     if (current.options?.waitFor === marker && current.trimmedTo <= backedUp.trimmedTo) return current;
     throw usedName(into, current);
@@ -202,8 +201,8 @@ async function findPartition(
 }
 
 /**
- * Whether the target holds a different record under any of the frames' versions. A write to the partition may have been
- * given the version of a record that is yet to be restored.
+ * Whether the target holds a different record under any of the frames' versions. A node that had not heard of the marker
+ * may have given a write the version of a record that is yet to be restored.
  */
 async function hasOtherRecords(target: PartitionSource, frames: readonly Uint8Array[]): Promise<boolean> {
   for (const batch of batchesOf(frames, LIMITS.rangesMax)) {

@@ -14,6 +14,7 @@ import {
   readDraft,
   toMendlogError,
 } from '@mendlog/core';
+import { refusalDuringRestore } from '@mendlog/core/cluster';
 import {
   type ConditionalWrite,
   checkConditionalWrite,
@@ -39,7 +40,7 @@ import type { OwnerPorts } from './owner-ports.ts';
 import { outcomeUnknown } from './partition-owner.ts';
 import type { PartitionOwners } from './partition-owners.ts';
 
-export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'records' | 'levelOf'> {
+export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'catalog' | 'records' | 'levelOf'> {
   readonly owners: PartitionOwners;
   readonly ports: Pick<OwnerPorts, 'runtime' | 'publish'>;
   readonly keyNames: KeyNames;
@@ -66,6 +67,8 @@ export class SerialWrites {
   ): Promise<SerialOutcome> {
     try {
       checkConditionalWrite(write);
+      const refusal = refusalDuringRestore(write.partition, this.#options.catalog.optionsOf(write.partition));
+      if (refusal !== undefined) throw refusal;
       const { bytes, idempotencyKey: key } = write;
       const lookup = key === undefined ? undefined : this.#options.keyNames.lookUp(write.token);
       if (lookup !== undefined) await lookup;

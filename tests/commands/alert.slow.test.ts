@@ -183,13 +183,13 @@ test(
 );
 
 test(
-  'alert: by default, a restart posts nothing twice and misses nothing, and each cluster and token has its own state',
+  'alert: by default, a restart posts nothing twice and misses nothing, and each cluster and prefix has its own state',
   async () => {
     await using cluster = await startCluster({ nodes: 1 });
     await using other = await startCluster({ nodes: 1 });
     using webhook = await startWebhook();
     const args = ['alert', 'api', 'failed', '--every', '100ms', '--webhook', webhook.url];
-    const run = async ({ urls }: typeof cluster, state: string, posts: number, token = '') => {
+    const run = async ({ urls }: { urls: readonly string[] }, state: string, posts: number, token = '') => {
       await using alert = mendlog(args, { env: { MENDLOG_CLUSTER: urls[0], MENDLOG_TOKEN: token } });
       await untilPrinted(alert, state, 'stdout');
       await webhook.until(posts);
@@ -207,9 +207,12 @@ test(
     const { token } = await cluster.client.createToken('acme', { read: ['*'], prefix: 'acme.' });
     await run(cluster, 'firing', 3, token);
     await cluster.client.partition('api').put('job', 'done');
-    await run(cluster, 'ok', 4);
-    const posts = await webhook.until(4);
-    expect(posts.map(headingOf)).toEqual(['Firing', 'Firing', 'Firing', 'Resolved']);
+    await run({ urls: cluster.urls.map((url) => url.replace('127.0.0.1', 'localhost')) }, 'ok', 4);
+    const renewed = await cluster.client.createToken('acme', { read: ['*'], prefix: 'acme.' });
+    await cluster.client.partition('acme.api').put('job', 'done');
+    await run(cluster, 'ok', 5, renewed.token);
+    const posts = await webhook.until(5);
+    expect(posts.map(headingOf)).toEqual(['Firing', 'Firing', 'Firing', 'Resolved', 'Resolved']);
     expect(posts[2]).toContain('acme failed');
   },
   TIMEOUT_MS,

@@ -29,12 +29,16 @@ export async function runAlert(
 
   const directory = stateDirectoryOf(options);
   using stateFile = directory === undefined ? undefined : new StateFile(directory, rule, webhookUrl);
+  await using calls = new ClusterCalls(options, signal);
+  const isDefaultState = directory !== options.state;
+  if (isDefaultState) await stateFile?.takeOver(() => calls.scope());
   const saved = stateFile?.load() ?? { progress: NO_PROGRESS, unsent: [] };
   let { progress } = saved;
-  const save = (unsent: readonly string[]) => stateFile?.save({ progress, unsent });
+  let scope: string | undefined;
+  const save = (unsent: readonly string[]) =>
+    stateFile?.save({ progress, unsent, scope: scope ?? saved.scope });
   await using webhook = webhookUrl && new Webhook(webhookUrl, { signal, warn, retries: !once, onSent: save });
   for (const body of saved.unsent) webhook?.enqueue(body);
-  await using calls = new ClusterCalls(options, signal);
   const checker = new Checker(rule, progress, {
     calls,
     intervalMs,
@@ -47,6 +51,7 @@ export async function runAlert(
   for (let isFirst = true; ; isFirst = false) {
     const startMs = performance.now();
     const { finding, news } = await checker.check();
+    if (isDefaultState && finding.state !== 'unknown') scope ??= await calls.scope();
     const error = finding.state === 'unknown' ? finding.error : undefined;
     // BAD_CONFIG and BAD_REQUEST on the first check mean a mistake in the command, which no later check can correct.
     // Mistakes that only the records reveal are posted instead, as they may first show at an unattended restart.

@@ -57,6 +57,15 @@ export class ClusterCalls implements AsyncDisposable {
     }
   }
 
+  /** Names the cluster and the token's prefix, which decide what a partition's name means. Undefined on any failure. */
+  scope(): Promise<string | undefined> {
+    return this.send(async (client, { signal }) => {
+      const pool = poolOf(client);
+      const { prefix } = await pool.read('', ({ call }) => call.tokens.own.query(), signal);
+      return pool.founders.length === 0 ? undefined : JSON.stringify([pool.founders, prefix]);
+    }).catch(() => undefined);
+  }
+
   /** Repeats a failed call once, so that a failover raises no alert. */
   sendWithRetry<Result>(call: Call<Result>): Promise<Result> {
     return this.send(call).catch(async () => {

@@ -10,7 +10,7 @@ import { flushNames, tryLockFile, writeDurably } from '@mendlog/storage/files';
 import { cannotRead } from './file-errors.ts';
 import { outputFailure } from './signals.ts';
 
-interface StateOptions {
+export interface StateOptions {
   readonly format: number;
   readonly lockedMessage: string;
   /** The advice that ends the error message for a corrupt file. */

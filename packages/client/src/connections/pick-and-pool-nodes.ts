@@ -294,6 +294,11 @@ export class NodePool {
     );
   }
 
+  /** The IDs by which the client recognizes its cluster. Empty until a process has named them. */
+  get founders(): readonly string[] {
+    return this.#cluster.label?.founders ?? [];
+  }
+
   /** The URL of a node that responds, preferably one without a fault. Seeds come first, in their order. */
   get workingUrl(): string | undefined {
     const open = this.#open;

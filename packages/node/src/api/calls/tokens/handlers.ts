@@ -84,7 +84,7 @@ export function tokenHandlers(
     own(_, { identity }) {
       const lapse = lapseFor(identity);
       if (lapse !== undefined && !allowsCluster(identity.grants, 'observe')) throw lapse;
-      return { grants: identity.grants, isConfirmed: lapse === undefined };
+      return { grants: identity.grants, prefix: identity.prefix, isConfirmed: lapse === undefined };
     },
 
     async revoke({ id }, { identity }) {

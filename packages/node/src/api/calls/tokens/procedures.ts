@@ -79,6 +79,8 @@ export const tokens = {
     input: NoInput,
     output: z.object({
       grants: z.object(grantShape),
+      /** Prepended to every partition name that the caller uses. */
+      prefix: z.string(),
       /** False while this process has no token lease, and so serves only the calls that need `observe`. */
       isConfirmed: z.boolean(),
     }),

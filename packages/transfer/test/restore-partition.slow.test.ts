@@ -5,7 +5,7 @@ import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { backupCluster, pruneBackups, restorePartition } from '../src/index.ts';
+import { backupCluster, importIntoCluster, pruneBackups, restorePartition } from '../src/index.ts';
 import { exported, fill } from './records.ts';
 
 test.each(['drop', 'trim'])(
@@ -147,6 +147,7 @@ test.each(['logs', 'logs@serial'])(
       copy.append(1, { idempotencyKey: 'once' }),
       copy.put('key', 1),
       copy.delete('key'),
+      importIntoCluster(client, [lines], { into: copy.name }),
       ...(name === 'logs' ? [] : [copy.put('other', 1, { ifAbsent: true })]),
     ].map((write) =>
       expect(write).rejects.toMatchObject({
@@ -159,6 +160,13 @@ test.each(['logs', 'logs@serial'])(
       const body = JSON.stringify({ partitionId: copy.name, message: 'new' });
       expect((await fetch(`${url}/api/write`, { method: 'POST', body })).status).toBe(503);
     }
+
+    const imported = client.partition(`imported-${name}`);
+    const { warnings } = await importIntoCluster(client, [await exported(client, copy.name)], {
+      into: imported.name,
+    });
+    expect(warnings).toEqual([expect.stringContaining('during a restore')]);
+    await imported.append(1);
 
     await restore(copy.name);
     expect(await exported(client, copy.name)).toBe(lines.replace(`"${name}"`, `"${copy.name}"`));

@@ -17,9 +17,9 @@ import {
   packItems,
   putKey,
 } from '@mendlog/core';
-import type { SettingsPatch } from '@mendlog/core/cluster';
+import { refusalDuringRestore, type SettingsPatch } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, importedUntilKey, type Retention, ruleFor } from '@mendlog/core/extensions';
-import type { Segment } from '@mendlog/node';
+import type { Described, Segment } from '@mendlog/node';
 import { ExpiredRecords } from '../backup/expired-records.ts';
 import { ClusterCalls } from '../cluster/cluster-calls.ts';
 import { batchesOf, loadFrames } from '../cluster/load-frames.ts';
@@ -61,7 +61,7 @@ export class ClusterTarget implements ImportTarget {
 
   async optionsState(): Promise<OptionsState> {
     await this.#calls.expectSecret();
-    const { options, head, trimmedTo } = await this.#held.describe();
+    const { options, head, trimmedTo } = await this.#describeWritable();
     return { options, hasRecords: head > trimmedTo, ...(await this.#calls.clusterSize()) };
   }
 
@@ -94,7 +94,7 @@ export class ClusterTarget implements ImportTarget {
   }
 
   async holdings(records: readonly LogRecord[]): Promise<Holdings> {
-    const { head, options, trimmedTo, purgedTo, settledMs, digest } = await this.#held.describe();
+    const { head, options, trimmedTo, purgedTo, settledMs, digest } = await this.#describeWritable();
     this.#settledMs = settledMs;
     const older = records.filter(({ version }) => version.counter <= head);
     const frames = await this.#held.frames(older.map(({ version }) => version));
@@ -160,6 +160,14 @@ export class ClusterTarget implements ImportTarget {
       .filter(({ version }) => versions.has(formatVersion(version)))
       .map((record) => encodeFrame({ ...record, version: { ...record.version, origin: this.#origin } }));
     await loadFrames(this.#calls, this.partition, copies);
+  }
+
+  /** Rejects with OVERLOADED during a restore. The nodes cannot refuse an import, since both load records alike. */
+  async #describeWritable(): Promise<Described> {
+    const described = await this.#held.describe();
+    const refusal = refusalDuringRestore(this.partition, described.options ?? {});
+    if (refusal !== undefined) throw refusal;
+    return described;
   }
 
   /**

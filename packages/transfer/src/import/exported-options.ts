@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { MendlogError } from '@mendlog/core';
-import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
+import { backupBeingRestored, type PartitionOptions, type SettingsPatch } from '@mendlog/core/cluster';
 import type { Retention } from '@mendlog/core/extensions';
 import { ExpiredRecords } from '../backup/expired-records.ts';
 import { fittedOptions } from '../backup/partition-loader.ts';
@@ -60,7 +60,11 @@ export class ExportedOptions {
       allowExpired,
     }: OptionChoices & { readonly allowExpired?: boolean | undefined },
   ): Promise<void> {
-    if (exported === undefined) return;
+    // The options of such an export are the restore's own, and would make the target refuse writes.
+    const isPartial = backupBeingRestored(exported) !== undefined;
+    if (isPartial)
+      this.warnings.push('the export was made during a restore, so it has no options and may lack records');
+    if (exported === undefined || isPartial) return;
     const { partition: name } = this.#target;
     const { options, hasRecords, ...cluster } = await this.#target.optionsState();
     const isPending = isDeepStrictEqual(options?.retention, PENDING);

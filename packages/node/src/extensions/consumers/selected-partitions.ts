@@ -76,7 +76,7 @@ async function namesInCluster(
   if (missing.size >= majorityOf(placement.replicationFactor))
     throw new MendlogError(
       'UNAVAILABLE',
-      `the partitions of the consumers over patterns cannot be listed: ${[...missing].join(', ')} cannot be reached or are still recovering`,
+      `the partitions of the consumers over patterns cannot be listed: ${[...missing].join(', ')} cannot be reached, are still recovering or need an upgrade`,
     );
   const { ids, next } = mergePages(pages, READ_CONSUMERS_MAX);
   // The name `a` sorts before `a-b`, but the ID `a/x` after it.

@@ -2,8 +2,7 @@
 
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
-import type { TokenEntry } from '@mendlog/core/cluster';
-import { backupBeingRestored } from '@mendlog/core/cluster';
+import { backupBeingRestored, type TokenEntry } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';

@@ -223,9 +223,7 @@ export class ConsumerRegistry {
       const [head, droppedTo] = [heads.get(partition)?.head, this.polls.droppedTo(partition)];
       const isEmpty = head !== undefined && head <= droppedTo;
       if (progress === undefined)
-        return isSelected.has(id) && head !== undefined && !isEmpty
-          ? [[id, newPosition('start', undefined)]]
-          : [];
+        return isSelected.has(id) && !isEmpty ? [[id, newPosition('start', undefined)]] : [];
       // A pattern's position outlives a drop, to continue if the name is written again.
       return progress.generation === PATTERN_GENERATION && isEmpty && droppedTo > 0 ? [] : [[id, progress]];
     });

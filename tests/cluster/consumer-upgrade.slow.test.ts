@@ -1,5 +1,5 @@
 // The positions that ff76e69 has stored continue after an upgrade.
-import type { Client } from '@mendlog/client';
+import { type Client, type ConsumeOptions, createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { loadRelease } from '@mendlog/test-support/releases';
@@ -60,4 +60,20 @@ test('consumers: after an upgrade, each continues where it stopped', async () =>
   });
   expect(Object.values(await catchUpAll(client)).join('')).toBe('');
   expect((await client.consumers.list()).filter(({ lag }) => lag !== 0)).toEqual([]);
+});
+
+test('consumers: one that waits for the upgrade of the nodes says so', async () => {
+  await using cluster = await BareCluster.start(1, {}, previous.createNode);
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  for (const consume of [
+    (options: ConsumeOptions) => client.consumeEach('e.*', 'totals', () => {}, options),
+    (options: ConsumeOptions) => client.partition('e.a').consumeEach('totals', () => {}, options),
+  ]) {
+    const stop = new AbortController();
+    await consume({ signal: stop.signal, onError: (error) => stop.abort(error) });
+    expect(stop.signal.reason).toMatchObject({
+      code: 'UNAVAILABLE',
+      message: expect.stringContaining('finish the upgrade'),
+    });
+  }
 });

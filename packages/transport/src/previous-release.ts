@@ -27,6 +27,12 @@ export function isUnknownCall({ code }: MendlogError): boolean {
   return code === 'NOT_FOUND';
 }
 
+/** Explains why a reader waits, if the server lacks its call. Returns other errors as they are. */
+export function explainedPause(cause: MendlogError): MendlogError {
+  if (!isUnknownCall(cause)) return cause;
+  return new MendlogError('UNAVAILABLE', 'the node runs an earlier release: finish the upgrade', { cause });
+}
+
 /**
  * Returns an event ID that a page can also take to a server of ff76e69. That reads it as a cursor whose store is lost, and
  * goes back to its counter and time. This release reads `text`.

@@ -1,6 +1,7 @@
 /** What a process does with the position that it holds, be it a consumer's lease or a turn at a pattern's partition. */
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
+import { explainedPause } from '@mendlog/transport/previous-release';
 import type { Cursor, FollowPage } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/pick-and-pool-nodes.ts';
 
@@ -38,7 +39,7 @@ export class LeaseOutage {
 
   readonly failed = (thrown: unknown): undefined => {
     expectTransient(this.#pool, thrown);
-    if (!this.isFailing) this.#onError(thrown);
+    if (!this.isFailing) this.#onError(explainedPause(toMendlogError(thrown)));
     this.isFailing = true;
   };
 }

@@ -1,6 +1,6 @@
 /** Decides whether and when a tail subscribes again after a failure. */
 import { type Backoff, backoffMs, MendlogError, toMendlogError } from '@mendlog/core';
-import { isUnknownCall } from '../previous-release.ts';
+import { explainedPause, isUnknownCall } from '../previous-release.ts';
 import type { TailSource } from './tail-messages.ts';
 
 export interface OutageSettings {
@@ -43,7 +43,7 @@ export class Outage {
     const { runtime } = this.#source;
     signal?.throwIfAborted();
     this.#source.expectAccess?.();
-    const cause = toMendlogError(thrown);
+    const cause = explainedPause(toMendlogError(thrown));
     if (!isTransient(cause)) throw cause;
     const isRefused = ++this.#failures >= REFUSALS_MAX && cause.details.limit !== undefined;
     if (isRefused && !this.#hasWorked && Number.isFinite(patienceMs)) throw cause;

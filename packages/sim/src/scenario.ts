@@ -300,8 +300,12 @@ export const SCENARIOS = {
       ...base,
       simulation: 'consumers',
       node: { ...base.node, readRepair: 'blocking', retention: { intervalMs: random.of([80, 400]) } },
-      // A cursor is larger than the smallest write queues.
-      limits: { ...base.limits, writeQueueBytesMax: 4000 },
+      // A cursor is larger than the smallest write queues, and a pattern's turn reads three keys at once.
+      limits: {
+        ...base.limits,
+        writeQueueBytesMax: 4000,
+        ...(base.limits.readQueueMax && { readQueueMax: Math.max(3, base.limits.readQueueMax) }),
+      },
       partitions: ['held-1'],
       areHintsSafe: false,
     };

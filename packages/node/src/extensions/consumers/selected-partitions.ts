@@ -7,6 +7,7 @@ import { covers } from '@mendlog/core/cluster';
 import { isInternalPartition } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import { matching } from '../../common/matching-partitions.ts';
+import { onLiveNodes } from '../../common/on-live-nodes.ts';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import {
@@ -61,22 +62,18 @@ async function namesInCluster(
   caller: RequestCaller,
 ): Promise<IdsPage> {
   const [{ peers, placement }, { after }] = [sources, request];
-  const missing = new Set(peers.nodeIds);
   const pages: IdsPage[] = [];
-  await Promise.allSettled(
-    peers.worthWaitingFor(peers.nodeIds).map(async (node) => {
-      const ids =
-        node === peers.self
-          ? writtenNames(sources, request)
-          : await peers.connectionTo(node).call.peer.writtenNames.query(request, forwardedFor(caller));
-      pages.push({ ids, next: ids[READ_CONSUMERS_MAX - 1] });
-      missing.delete(node);
-    }),
-  );
-  if (missing.size >= majorityOf(placement.replicationFactor))
+  const missing = await onLiveNodes(peers, async (node) => {
+    const ids =
+      node === peers.self
+        ? writtenNames(sources, request)
+        : await peers.connectionTo(node).call.peer.writtenNames.query(request, forwardedFor(caller));
+    pages.push({ ids, next: ids[READ_CONSUMERS_MAX - 1] });
+  });
+  if (missing.length >= majorityOf(placement.replicationFactor))
     throw new MendlogError(
       'UNAVAILABLE',
-      `the partitions of the consumers over patterns cannot be listed: ${[...missing].join(', ')} cannot be reached, are still recovering or need an upgrade`,
+      `the partitions of the consumers over patterns cannot be listed: ${missing.join(', ')} cannot be reached, are still recovering or need an upgrade`,
     );
   const { ids, next } = mergePages(pages, READ_CONSUMERS_MAX);
   // The name `a` sorts before `a-b`, but the ID `a/x` after it.

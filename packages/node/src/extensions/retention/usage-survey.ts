@@ -3,6 +3,7 @@
 import { chunksOf, cursorPages } from '@mendlog/core';
 import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
+import { onLiveNodes } from '../../common/on-live-nodes.ts';
 import type { Uses } from '../../replica/extension-host.ts';
 import {
   type ReplicaSize,
@@ -47,7 +48,7 @@ export class UsageSurvey {
   async page(request: SizesRequest): Promise<Sizes & { readonly next?: string | undefined }> {
     const { peers, placement, usage } = this.#options;
     const copies = new Map<string, PartitionSize[]>();
-    const unreachable = await this.#onEveryNode(async (nodeId) => {
+    const unreachable = await onLiveNodes(peers, async (nodeId) => {
       const sizes = await (nodeId === peers.self
         ? usage.sizes(request)
         : peers.connectionTo(nodeId).call.peer.sizes.query(request));
@@ -100,7 +101,7 @@ export class UsageSurvey {
         isHeldByKey: false,
       };
     });
-    await this.#onEveryNode(async (nodeId) => {
+    await onLiveNodes(peers, async (nodeId) => {
       const held = surveyed.filter(({ nodeIds }) => nodeIds.includes(nodeId));
       for (const batch of chunksOf(held, SURVEYED_MAX)) {
         const request = { ranges: batch.map(({ range }) => range), limitBytes, slicesMin };
@@ -114,14 +115,5 @@ export class UsageSurvey {
       }
     });
     return surveyed;
-  }
-
-  /** Runs `call` for each live node. Resolves to the nodes that are down or for which it failed. */
-  async #onEveryNode(call: (nodeId: string) => Promise<void>): Promise<string[]> {
-    const { peers } = this.#options;
-    const missing = new Set(peers.nodeIds);
-    const live = peers.worthWaitingFor(peers.nodeIds);
-    await Promise.allSettled(live.map((nodeId) => call(nodeId).then(() => missing.delete(nodeId))));
-    return [...missing].sort();
   }
 }
